@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // A read holds no snapshot of Pebble, so that a slow reader cannot delay an erasure. It can
@@ -229,7 +230,7 @@ func (c *cursor) withoutHidden(s *lookup.State, events []lookup.Event) ([]lookup
 
 // readBatch returns the next events of a source, with the replacements of erased ones.
 func (e *Engine) readBatch(ctx context.Context, s *lookup.State, src source, want int) (events []lookup.Event, err error) {
-	if err := ctx.Err(); err != nil {
+	if err := fair.Pass(ctx); err != nil {
 		return nil, err
 	}
 	e.batches.Add(1)

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // ScheduleCaller is the user who names a schedule. The zero value sees all schedules.
@@ -69,7 +70,7 @@ func (e *Engine) Schedules(ctx context.Context, q firn.ScheduleQuery, keep func(
 		err, count := q.Check(), uint64(0)
 		for list := e.applier.Schedules().List(q); err == nil && list.More(); {
 			var page []firn.ScheduleInfo
-			err = ctx.Err()
+			err = fair.Pass(ctx)
 			if err == nil {
 				err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
 					page, err = list.Next(r)

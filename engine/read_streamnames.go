@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // namesBatch is large because a name costs far less than the seek that begins a batch.
@@ -33,7 +34,7 @@ func (e *Engine) StreamNames(ctx context.Context, q firn.StreamQuery) iter.Seq2[
 }
 
 func (s *streamList) onlyNames(ctx context.Context) ([]string, error) {
-	if err := ctx.Err(); err != nil {
+	if err := fair.Pass(ctx); err != nil {
 		return nil, err
 	}
 	var names []string

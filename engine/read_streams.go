@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/streamread"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // Stream describes a stream as of a point. now is the caller's clock.
@@ -166,7 +167,7 @@ type streamList struct {
 const streamsBatch = 64
 
 func (s *streamList) fill(ctx context.Context) ([]firn.StreamInfo, error) {
-	if err := ctx.Err(); err != nil {
+	if err := fair.Pass(ctx); err != nil {
 		return nil, err
 	}
 	var infos []firn.StreamInfo

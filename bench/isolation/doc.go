@@ -3,7 +3,7 @@
 //
 //	run.go       the options, and how a flood is measured
 //	node.go      the node and its users
-//	floods.go    what acme does
+//	floods.go    what acme does; multiplied.go has more
 //	probes.go    what bolt does
 //	ledger.go    the fold with constraints, and its events
 //	result.go    the results

@@ -50,12 +50,15 @@ func imported(holds, noteBytes int) firn.Draft {
 
 // deploy defines the fold of a category, as `firn apply` does.
 func (n *node) deploy(ctx context.Context, category, moreRules string) error {
+	return n.define(ctx, firn.FoldDefinition, category, fmt.Sprintf(ledgerFold, category)+moreRules)
+}
+
+func (n *node) define(ctx context.Context, class firn.DefinitionClass, name, source string) error {
 	head, _, err := n.admin.Head(ctx, firn.Consistency{})
 	if err != nil {
 		return err
 	}
-	fold := firn.Definition{Class: firn.FoldDefinition, Name: category, Source: []byte(fmt.Sprintf(ledgerFold, category) + moreRules)}
-	_, err = n.admin.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{fold}, Weaken: true})
+	_, err = n.admin.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{{Class: class, Name: name, Source: []byte(source)}}, Weaken: true})
 	return err
 }
 

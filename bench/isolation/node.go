@@ -1,8 +1,12 @@
 package isolation
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"path/filepath"
 	"time"
 
@@ -29,6 +33,7 @@ type node struct {
 
 	admin      *bench.Cluster
 	acme, bolt *client.Client
+	http       http.Client
 }
 
 // create starts the node on an empty directory.
@@ -36,6 +41,7 @@ func create(ctx context.Context, n *node) error {
 	if err := n.start(ctx); err != nil {
 		return err
 	}
+	n.http.Transport = &http.Transport{MaxIdleConnsPerHost: 32}
 	n.tokens = map[string]string{"admin": firn.NewToken(), "acme": firn.NewToken(), "bolt": firn.NewToken()}
 	if err := n.admin.CreateAdmin(ctx, n.tokens["admin"]); err != nil {
 		return err
@@ -66,6 +72,31 @@ func (n *node) connect(ctx context.Context) (err error) {
 	}
 	n.bolt, err = n.admin.Dial(ctx, n.tokens["bolt"])
 	return err
+}
+
+var errRefused = errors.New("the request is invalid")
+
+// post makes an HTTP request as a user, and returns the body of the response.
+func (n *node) post(ctx context.Context, user, path, contentType string, body []byte) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+n.admin.HTTP[0]+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+n.tokens[user])
+	request.Header.Set("Content-Type", contentType)
+	response, err := n.http.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	body, err = io.ReadAll(response.Body)
+	switch {
+	case err != nil || response.StatusCode == http.StatusOK:
+		return body, err
+	case response.StatusCode == http.StatusBadRequest:
+		return nil, fmt.Errorf("%w: %s", errRefused, body)
+	}
+	return nil, fmt.Errorf("%s: %s", response.Status, body)
 }
 
 func (n *node) restart(ctx context.Context) error {

@@ -33,6 +33,11 @@ func appendCredit(ctx context.Context, n *node, stream string) error {
 	return err
 }
 
+func appendOverHTTP(ctx context.Context, n *node, _ int) error {
+	_, err := n.post(ctx, "bolt", "/v1/append", firn.JSON, []byte(`{"events":[{"stream":"plain-bolt-0","type":"Credited"}]}`))
+	return err
+}
+
 func selectOne(ctx context.Context, n *node, _ int) error {
 	_, err := n.bolt.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1"})
 	return err

@@ -8,15 +8,23 @@ import "context"
 // or one that begins with "$".
 type Party string
 
-type partyKey struct{}
+// worker is what a context says about its work.
+type worker struct {
+	party     Party
+	turnstile *Turnstile // may be nil
+}
 
-// With returns a context for the work of a party.
+type workerKey struct{}
+
+// With returns a context for the work of a party. It has no [Turnstile].
 func With(ctx context.Context, p Party) context.Context {
-	return context.WithValue(ctx, partyKey{}, p)
+	return context.WithValue(ctx, workerKey{}, worker{party: p})
 }
 
 // Of returns the party of a context.
-func Of(ctx context.Context) Party {
-	p, _ := ctx.Value(partyKey{}).(Party)
-	return p
+func Of(ctx context.Context) Party { return workerOf(ctx).party }
+
+func workerOf(ctx context.Context) worker {
+	w, _ := ctx.Value(workerKey{}).(worker)
+	return w
 }

@@ -7,15 +7,20 @@ import (
 )
 
 // Semaphore has places, which waiting parties get in turns, by how long they have held one. Some
-// are reserved for parties that hold none, so that a newcomer need not wait for the end of others' work.
+// are reserved for parties that hold few, so that a newcomer need not wait for the end of others' work.
 type Semaphore struct {
 	size, reserve int
 
 	mu      sync.Mutex
 	taken   int
 	holders map[Party]int // only if there is a reserve
-	waiting Queue[chan struct{}]
+	waiting Queue[waiter]
 	spare   []chan struct{}
+}
+
+type waiter struct {
+	granted chan struct{}
+	count   int
 }
 
 // spareChannels are made with a semaphore, and are enough for all jobs that can wait for a core. The
@@ -23,10 +28,11 @@ type Semaphore struct {
 // a waiter has made in one bubble cannot be used from another.
 const spareChannels = 256
 
-// Place is one place of a [Semaphore]. The zero value is none.
+// Place is one or more places of a [Semaphore]. The zero value is none.
 type Place struct {
 	semaphore *Semaphore
 	party     Party
+	count     int
 	since     time.Time
 }
 
@@ -56,13 +62,19 @@ func (s *Semaphore) TryAcquire(p Party) (_ Place, ok bool) {
 	if s.mustWait(p) {
 		return Place{}, false
 	}
-	s.take(p)
-	return Place{s, p, time.Now()}, true
+	s.take(p, 1)
+	return Place{s, p, 1, time.Now()}, true
 }
 
 // Acquire waits for a place. The error is the context's.
 func (s *Semaphore) Acquire(ctx context.Context, p Party) (Place, error) {
-	granted, isSpare := s.enter(p)
+	return s.AcquireMany(ctx, p, 1)
+}
+
+// AcquireMany is like Acquire, but takes count places as soon as one is free. So the size may be
+// exceeded by one call's count.
+func (s *Semaphore) AcquireMany(ctx context.Context, p Party, count int) (Place, error) {
+	granted, isSpare := s.enter(p, count)
 	select {
 	case <-granted:
 	case <-ctx.Done():
@@ -75,13 +87,13 @@ func (s *Semaphore) Acquire(ctx context.Context, p Party) (Place, error) {
 	if isSpare {
 		s.spare = append(s.spare, granted)
 	}
-	if ctx.Err() != nil && s.waiting.Remove(p, granted) {
+	if ctx.Err() != nil && s.waiting.Remove(p, waiter{granted, count}) {
 		return Place{}, ctx.Err()
 	}
-	return Place{s, p, time.Now()}, nil
+	return Place{s, p, count, time.Now()}, nil
 }
 
-func (s *Semaphore) enter(p Party) (granted chan struct{}, isSpare bool) {
+func (s *Semaphore) enter(p Party, count int) (granted chan struct{}, isSpare bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if last := len(s.spare) - 1; last >= 0 {
@@ -89,7 +101,7 @@ func (s *Semaphore) enter(p Party) (granted chan struct{}, isSpare bool) {
 	} else {
 		granted = make(chan struct{}, 1)
 	}
-	s.waiting.Push(p, granted)
+	s.waiting.Push(p, waiter{granted, count})
 	s.grant()
 	return granted, isSpare
 }
@@ -108,13 +120,13 @@ func (p *Place) Release() {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.taken--
-	if s.holders[p.party] > 1 {
-		s.holders[p.party]--
+	s.taken -= p.count
+	if s.holders[p.party] > p.count {
+		s.holders[p.party] -= p.count
 	} else {
 		delete(s.holders, p.party)
 	}
-	s.waiting.Charge(p.party, int64(time.Since(p.since)))
+	s.waiting.Charge(p.party, int64(time.Since(p.since))*int64(p.count)/int64(s.size))
 	s.grant()
 	*p = Place{}
 }
@@ -122,26 +134,26 @@ func (p *Place) Release() {
 // The next functions need mu. Whenever it is released, mustWait is true of all parties that wait.
 
 func (s *Semaphore) mustWait(p Party) bool {
-	if s.holders[p] > 0 {
+	if s.holders[p] > s.reserve/16 {
 		return s.taken >= s.size
 	}
 	return s.taken >= s.size+s.reserve
 }
 
-func (s *Semaphore) take(p Party) {
-	s.taken++
+func (s *Semaphore) take(p Party, count int) {
+	s.taken += count
 	if s.reserve > 0 {
-		s.holders[p]++
+		s.holders[p] += count
 	}
 }
 
 func (s *Semaphore) grant() {
 	for s.taken < s.size+s.reserve {
-		p, granted, ok := s.waiting.PopExcept(s.mustWait)
+		p, next, ok := s.waiting.PopExcept(s.mustWait)
 		if !ok {
 			return
 		}
-		s.take(p)
-		granted <- struct{}{}
+		s.take(p, next.count)
+		next.granted <- struct{}{}
 	}
 }

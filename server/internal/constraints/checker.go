@@ -85,8 +85,8 @@ type Checker struct {
 	building     bool                // a goroutine builds rounds
 	stateBytes   int                 // of streams, and the copies of proposed
 	proposed     roundCost           // of the rounds that wait for their results
-	requestBytes fair.Budget
-	loads        fair.Budget
+	requestBytes *fair.Budget
+	loads        *fair.Budget
 
 	bucketFailedAt time.Time // when it last failed a load or an append; zero: a load has read it since
 }

@@ -10,11 +10,14 @@ import (
 )
 
 // checkConserved refuses an append unless its changes to each quantity sum to zero.
-func (a *candidate) checkConserved(ctx context.Context, streams []*step) error {
+func (a *candidate) checkConserved(ctx context.Context, streams []*step, yield func() error) error {
 	var sum snapshot.Amounts
 	var room [4]snapshot.Amounts
 	changes := room[:0] // of each stream
 	for _, s := range streams {
+		if err := yield(); err != nil {
+			return err
+		}
 		change, err := s.change(ctx)
 		if err == nil {
 			sum, err = sum.Plus(change)

@@ -11,6 +11,9 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
+// growthBytesMax limits what one append adds to states, all of which are in memory until it is stored.
+const growthBytesMax = 64 << 20
+
 // tickets is shared by all checkers, because one log may outlive several.
 var tickets atomic.Uint64
 
@@ -116,7 +119,7 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 	if len(streams) == 0 {
 		return nil
 	}
-	if err := a.checkConserved(ctx, streams); err != nil || a.refusal != nil {
+	if err := a.checkConserved(ctx, streams, yield); err != nil || a.refusal != nil {
 		return err
 	}
 	if trial := r.trialOf(a); trial != nil {
@@ -128,6 +131,7 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 // fold applies the events of an append to the heads of its streams, up to the first that is refused.
 func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEvent func() error) error {
 	a.refusal = nil
+	growth := 0
 	for i := range a.steps {
 		s := &a.steps[i]
 		head := &s.stream.head
@@ -149,6 +153,10 @@ func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEv
 				return nil
 			} else if err != nil {
 				return err
+			}
+			if growth += len(next) - len(head.json); growth > growthBytesMax {
+				a.refusal = tooMuch(s, "adds more than %d bytes to the states of its streams", growthBytesMax)
+				return nil
 			}
 			head.json, head.base.Next, head.base.After = next, head.base.Next+1, ticket
 			head.amounts = nil

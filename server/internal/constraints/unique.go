@@ -28,7 +28,7 @@ type claiming struct {
 
 // checkUnique refuses an append that gives a stream a value of another, or else reserves its new values.
 func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, streams []*step, defined firn.Position, yield func() error) error {
-	claims, err := a.newClaims(ctx, streams)
+	claims, err := a.newClaims(ctx, streams, yield)
 	if err != nil || len(claims) == 0 {
 		return err
 	}
@@ -37,10 +37,6 @@ func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, str
 		byName[s.stream.name] = s
 	}
 	attempt := unique.Attempt{Claims: claims, InAppend: func(name string) bool { return byName[name] != nil }, Yield: yield, Changed: max(defined, r.erasedAt)}
-	if len(claims) > unique.ClaimsMax {
-		a.refusal = claimsTooMany(byName[claims[0].Stream], len(claims))
-		return nil
-	}
 	isFirst := a == &r.appends[0]
 	if w := r.claiming; w != nil && isFirst && a.hasCommitted(w.bases) {
 		attempt.Awaited = w.awaited
@@ -65,51 +61,6 @@ func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, str
 		return errMustWait
 	}
 	return nil
-}
-
-// newClaims returns the values that the streams gain. It returns none if it refuses the append.
-func (a *candidate) newClaims(ctx context.Context, streams []*step) (gained []unique.Claim, _ error) {
-	type heldValue struct {
-		snapshot.Claim
-		fold string
-	}
-	type holding struct {
-		step  *step
-		isNew bool
-	}
-	holders := map[heldValue]holding{}
-	for _, s := range streams {
-		after, err := s.declared.Claims(ctx, s.after.json)
-		if err != nil {
-			return nil, a.refuseFailure(s, err)
-		}
-		if len(after) == 0 {
-			continue
-		}
-		before, err := s.declared.Claims(ctx, s.before.json)
-		if _, lacksSome := errors.AsType[*snapshot.Refusal](err); err != nil && !lacksSome {
-			return nil, err
-		}
-		for _, claim := range after {
-			value, isNew := heldValue{claim, s.fold}, !before.Has(claim)
-			switch other, isHeld := holders[value]; {
-			case isHeld && isNew:
-				a.refusal = refusesDuplicate(s, claim, other.step.stream.name)
-				return nil, nil
-			case isHeld && other.isNew:
-				a.refusal = refusesDuplicate(other.step, claim, s.stream.name)
-				return nil, nil
-			case isNew:
-				gained = append(gained, unique.Claim{Claim: claim, Build: s.build, Stream: s.stream.name})
-			}
-			holders[value] = holding{s, isNew}
-		}
-	}
-	return gained, nil
-}
-
-func claimsTooMany(s *step, claims int) *refusal {
-	return &refusal{fold: s.fold, public: *firn.Errorf(firn.ErrInvalid, "the append gives its streams %d new unique values, and the limit is %d; nothing was stored, split it", claims, unique.ClaimsMax)}
 }
 
 func refusesDuplicate(s *step, claim snapshot.Claim, holder string) *refusal {

@@ -46,6 +46,7 @@ type Job struct {
 // NewJob returns a job that holds nothing yet. The caller must call End.
 func (s *Scheduler) NewJob(ctx context.Context, o Options) *Job {
 	j := &Job{scheduler: s, options: o, party: fair.Of(ctx)}
+	ctx = fair.With(ctx, j.party) // without a turnstile, at which the job would wait with its core
 	j.ctx = archivewait.WithHook(ctx, func() (func(), error) { return j.Suspend(), nil })
 	return j
 }

@@ -17,7 +17,7 @@ type streams struct{ *Door }
 
 func (s streams) Append(call pb.Streams_AppendServer) error {
 	ctx := call.Context()
-	a := streamAppend{transaction: transaction{door: s.Door}}
+	a := streamAppend{transaction: s.newTransaction(ctx)}
 	defer a.release()
 	if err := a.receive(call); err != nil {
 		return err

@@ -109,7 +109,7 @@ func (c *batchCall) take(m *pb.BatchAppendReq) error {
 			return invalid("%d appends of this call lack their final message; finish them first", batchesMax)
 		}
 		b = &batch{correlation: m.CorrelationId, options: m.Options}
-		b.door = c.door
+		b.transaction = c.door.newTransaction(c.stream.Context())
 		b.err = b.open(m.Options)
 	}
 	for i := 0; i < len(m.ProposedMessages) && b.err == nil; i++ {

@@ -14,7 +14,7 @@ import (
 )
 
 func (s streamsV2) AppendRecords(ctx context.Context, m *pb.AppendRecordsRequest) (*pb.AppendRecordsResponse, error) {
-	t := transaction{door: s.Door}
+	t := s.newTransaction(ctx)
 	defer t.release()
 	checks, err := t.addRecords(m)
 	if err != nil {

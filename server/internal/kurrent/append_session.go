@@ -15,7 +15,7 @@ type streamsV2 struct{ *Door }
 
 func (s streamsV2) AppendSession(call pb.StreamsService_AppendSessionServer) error {
 	ctx := call.Context()
-	t := transaction{door: s.Door}
+	t := s.newTransaction(ctx)
 	defer t.release()
 	if err := t.receiveSession(call); err != nil {
 		return err

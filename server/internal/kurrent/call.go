@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/usage"
 )
 
@@ -24,6 +25,7 @@ func (d *Door) unaryCall(ctx context.Context, request any, info *grpc.UnaryServe
 		meter = d.guard.Meter(ctx)
 		defer meter.Release()
 	}
+	_ = fair.Pass(ctx) // the handler meets the error too
 	meter.AddRequests(1)
 	meter.AddReceived(messageBytes(request))
 	if leader := d.forwardTo(ctx, method); leader != "" {
@@ -44,7 +46,8 @@ func (d *Door) streamCall(server any, stream grpc.ServerStream, info *grpc.Strea
 	meter := d.guard.Meter(ctx)
 	defer meter.Release()
 	meter.AddRequests(1)
-	stream = callerStream{stream, ctx, meter}
+	_ = fair.Pass(ctx) // the handler meets the error too
+	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter}
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		return d.status(ctx, method, d.forwardStream(leader, method, stream))
 	}
@@ -56,9 +59,11 @@ type callerStream struct {
 	grpc.ServerStream
 	ctx   context.Context
 	meter *usage.Meter
+
+	inTurn int // bytes received since its last turn
 }
 
-func (s callerStream) Context() context.Context { return s.ctx }
+func (s *callerStream) Context() context.Context { return s.ctx }
 
 func header(ctx context.Context, name string) string {
 	if values := metadata.ValueFromIncomingContext(ctx, name); len(values) > 0 {

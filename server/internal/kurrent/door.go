@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -17,6 +16,7 @@ import (
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb/persistentpb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb/projectionspb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb/userspb"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )
@@ -63,14 +63,14 @@ type Door struct {
 	stop     context.CancelFunc
 
 	running   sync.WaitGroup
-	appending atomic.Int64 // see appendingMax
+	appending *fair.Budget // see appendingMax
 	leaders   leaders
 	consumers consumers
 }
 
 // Serve answers on the listener until Close.
 func Serve(l net.Listener, guard service.Guard, o Options) *Door {
-	d := &Door{guard: guard, lookup: lookup{guard}, o: o, listener: l}
+	d := &Door{guard: guard, lookup: lookup{guard}, o: o, listener: l, appending: fair.NewBudget(appendingMax)}
 	d.stopping, d.stop = context.WithCancel(context.Background())
 	d.grpc = grpc.NewServer(
 		grpc.Creds(handshaken{}), grpc.ForceServerCodecV2(newCodec()), grpc.InTapHandle(withAbort),

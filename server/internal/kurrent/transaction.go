@@ -10,17 +10,23 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // transaction collects one atomic append from the messages of a call. It must be
 // released.
 type transaction struct {
 	door   *Door
+	party  fair.Party
 	writes []command.Write
 	events int
 	bytes  int // counted in door.appending
 
 	emptyStreams map[string]bool // see admitEmptyStreams
+}
+
+func (d *Door) newTransaction(ctx context.Context) transaction {
+	return transaction{door: d, party: fair.Of(ctx)}
 }
 
 // sizeError says that an event or an append has too many bytes. It is not for other limits, because
@@ -61,20 +67,20 @@ func (t *transaction) add(d *firn.Draft) (err error) {
 	r := record.AppendDraft(make([]byte, 0, size+otherFields), d)
 	w.Records = append(w.Records, r)
 	t.events++
-	t.bytes += len(r)
-	switch all := t.door.appending.Add(int64(len(r))); {
-	case t.bytes > int(limits.AppendBytes):
-		return &sizeError{size: t.bytes, max: int(limits.AppendBytes)}
+	switch {
+	case t.bytes+len(r) > int(limits.AppendBytes):
+		return &sizeError{size: t.bytes + len(r), max: int(limits.AppendBytes)}
 	case t.events > int(limits.AppendEvents):
 		return firn.Errorf(firn.ErrTooLarge, "the append has more than %d events; split it", limits.AppendEvents)
-	case all > appendingMax:
-		return firn.Errorf(firn.ErrBusy, "this node is busy with %d bytes of appends; nothing was stored, try again", all)
+	case !t.door.appending.TryTake(t.party, len(r), 0):
+		return firn.Errorf(firn.ErrBusy, "this node is busy with %d bytes of appends; nothing was stored, try again", t.door.appending.Used())
 	}
+	t.bytes += len(r)
 	return nil
 }
 
 func (t *transaction) release() {
-	t.door.appending.Add(-int64(t.bytes))
+	t.door.appending.Return(t.party, t.bytes)
 	t.bytes = 0
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/tasks"
 )
 
@@ -73,6 +74,7 @@ func (a *pendingAppend) check(actor string) bool {
 
 func (a pendingAppend) checkAside(actor string, arrived arrival) {
 	defer a.service.arrivals.leave(arrived)
+	_ = fair.Pass(a.ctx) // the log tells a caller who has given up that nothing was done
 	ok := a.check(actor)
 	arrived.awaitEarlier()
 	if ok {

@@ -21,7 +21,7 @@ const authenticateTime = 2 * time.Second
 // identity provider. A door calls [Guard.Authenticate] next.
 func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Context {
 	caller := g.s.options.Access.Identify(ctx, p)
-	return security.WithCaller(fair.With(ctx, g.partyOf(caller)), caller)
+	return security.WithCaller(g.s.turnstile.With(ctx, g.partyOf(caller)), caller)
 }
 
 // partyOf returns as whom a caller takes turns: as its user if this node knows that, or else as its

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/subscription"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/internal/testing/planted"
@@ -106,6 +107,7 @@ type Service struct {
 	slow          *slowlog.Log
 	usage         *usage.Table
 
+	turnstile  *fair.Turnstile  // for callers' other work
 	scheduler  *cores.Scheduler // of this node's computations
 	looks      cores.Slots
 	checkLoads cores.Slots // for constraints; apart from looks, so that no append waits for readers
@@ -151,7 +153,7 @@ func New(o Options) *Service {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
-	s := &Service{options: o, slow: slow, scheduler: cores.Process, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
+	s := &Service{options: o, slow: slow, turnstile: fair.NewTurnstile(), scheduler: cores.Process, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
 	s.usage, s.definer, s.machineNow = usage.NewTable(), definer{&s.shapes, o.Now}, o.Now
 	if o.TestClock != nil {
 		s.machineNow = time.Now

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -16,15 +15,6 @@ import (
 type budget struct {
 	max  int64
 	used atomic.Int64
-}
-
-// reserve is for a caller that will then use total bytes.
-func (b *budget) reserve(n int, total int64) bool {
-	if b.used.Add(int64(n)) > fair.Limit(b.max, total) {
-		b.give(n)
-		return false
-	}
-	return true
 }
 
 func (b *budget) give(n int) { b.used.Add(int64(-n)) }
@@ -92,8 +82,7 @@ func (s *Server) relieve(r *relief, l lack) {
 func (c *conn) takeIncoming(h wire.Header, n int) bool {
 	s := c.server
 	for end := time.Now().Add(reliefMax); ; time.Sleep(reliefPause) {
-		if s.bytes.reserve(n, c.requestBytes.Load()+int64(h.BodyBytes)) {
-			c.requestBytes.Add(int64(n))
+		if s.bytes.TryTake(c.party, n, max(0, h.BodyBytes-n)) {
 			return true
 		}
 		if time.Now().After(end) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )
@@ -200,14 +201,19 @@ func (c *conn) unregister(id uint64, k *call) {
 }
 
 func (c *conn) free(body *wire.Buffer) {
-	c.requestBytes.Add(int64(-cap(body.B)))
-	c.server.bytes.give(cap(body.B))
+	c.server.bytes.Return(c.party, cap(body.B))
 	body.Free()
 }
+
+// manyCalls is the number of calls on a connection from which each waits for a turn before it starts.
+const manyCalls = 32
 
 // do handles the request and answers it.
 func (j job) do() {
 	began := j.conn.server.observed()
+	if j.conn.running.Load() > manyCalls {
+		_ = fair.Pass(j.ctx()) // the handler meets the error too
+	}
 	last, err := j.handle()
 	j.end(last, err, began)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/burst"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/usage"
 	"github.com/firndb/firn/server/wire"
 )
@@ -28,6 +29,7 @@ type conn struct {
 	out    *wire.Sender
 	limits wire.Limits
 	meter  *usage.Meter
+	party  fair.Party
 
 	// Only for the reading goroutine.
 	in           *bufio.Reader
@@ -35,15 +37,14 @@ type conn struct {
 
 	batches chan struct{} // has an element for each batch of events in memory that is not queued yet
 
-	ready        atomic.Bool  // the handshake has finished
-	heard        atomic.Int64 // when the last frame arrived, in Unix nanoseconds
-	began        atomic.Int64 // when the arriving frame began; 0: there is none
-	allowed      atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
-	timedOut     atomic.Bool  // a frame took too long, and the connection is being closed
-	holds        atomic.Int64 // bytes allocated for the arriving frame
-	requestBytes atomic.Int64 // its part of Server.bytes
-	running      atomic.Int32 // calls in flight
-	unsent       atomic.Int32 // calls that have ended and whose answers are not queued yet
+	ready    atomic.Bool  // the handshake has finished
+	heard    atomic.Int64 // when the last frame arrived, in Unix nanoseconds
+	began    atomic.Int64 // when the arriving frame began; 0: there is none
+	allowed  atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
+	timedOut atomic.Bool  // a frame took too long, and the connection is being closed
+	holds    atomic.Int64 // bytes allocated for the arriving frame
+	running  atomic.Int32 // calls in flight
+	unsent   atomic.Int32 // calls that have ended and whose answers are not queued yet
 
 	mu    sync.Mutex
 	calls map[uint64]*call // calls that can be cancelled or get credit
@@ -132,7 +133,7 @@ const cutOffTime = 50 * time.Millisecond
 func (c *conn) cutOff() {
 	ctx, cancel := context.WithTimeout(c.ctx, cutOffTime)
 	defer cancel()
-	why := firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight, and a frame on this connection is still incomplete after %v; send it again, faster or in parts", c.server.bytes.max, c.arriving(time.Now()).Round(time.Millisecond))
+	why := firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight, and a frame on this connection is still incomplete after %v; send it again, faster or in parts", c.server.o.MaxBytesInFlight, c.arriving(time.Now()).Round(time.Millisecond))
 	if c.out.Send(ctx, wire.FrameOf(0, &wire.Error{Err: why})) == nil {
 		c.out.Flush(ctx)
 	}
@@ -247,7 +248,7 @@ func (c *conn) body(h wire.Header) (*wire.Buffer, error) {
 func (c *conn) passOver(h wire.Header, left int) error {
 	c.holds.Store(0)
 	c.meter.AddRequests(1)
-	c.answerError(h.Call, firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight; retry shortly", c.server.bytes.max))
+	c.answerError(h.Call, firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight; retry shortly", c.server.o.MaxBytesInFlight))
 	_, err := io.CopyN(io.Discard, c.in, int64(left))
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/socket"
 	registry "github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/security"
@@ -42,7 +43,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	if c.limits.FrameBytes < 1024 {
 		return firn.Errorf(firn.ErrInvalid, "the client requested a frame limit of %d bytes; it must be at least 1,024", c.limits.FrameBytes)
 	}
-	c.meter = c.server.backend.Meter(c.ctx)
+	c.meter, c.party = c.server.backend.Meter(c.ctx), fair.Of(c.ctx)
 	who := c.server.backend.Identity()
 	c.answer(0, &wire.Welcome{
 		Version: wire.ProtocolVersion, Limits: c.limits,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
 )
@@ -27,8 +28,8 @@ type Server struct {
 	done     sync.WaitGroup // counts the goroutines that accept, read and check timeouts
 
 	workers workers
-	bytes   budget // of requests in flight
-	sending budget // for answers that are being made or wait to be written
+	bytes   *fair.Budget // of requests in flight
+	sending budget       // for answers that are being made or wait to be written
 
 	reliefIn, reliefOut relief
 
@@ -53,7 +54,7 @@ func Serve(l net.Listener, b Backend, o Options) (*Server, error) {
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.stopping, s.stop = context.WithCancel(s.ctx)
-	s.bytes.max, s.sending.max = o.MaxBytesInFlight, o.MaxBytesSending
+	s.bytes, s.sending.max = fair.NewBudget(int(o.MaxBytesInFlight)), o.MaxBytesSending
 	s.workers.init(s.ctx)
 	s.done.Add(2)
 	go s.accept()
@@ -75,7 +76,7 @@ func (s *Server) Connections() int {
 func (s *Server) Calls() int { return int(s.calls.Load()) }
 
 // BytesInFlight returns the memory used by the requests that are being handled.
-func (s *Server) BytesInFlight() int64 { return s.bytes.used.Load() }
+func (s *Server) BytesInFlight() int64 { return int64(s.bytes.Used()) }
 
 // BytesSending returns the memory used by answers that clients have not taken
 // yet.

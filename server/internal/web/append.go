@@ -37,7 +37,7 @@ func (d *Door) append(a *answer, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), in.timeout)
+	ctx, cancel := context.WithDeadline(r.Context(), in.deadline)
 	defer cancel()
 	a.patient(in.timeout + d.o.StallTimeout)
 	if len(in.drafts) == 0 { // an empty batch

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
 
@@ -32,20 +33,31 @@ func (d *Door) answerShared(ctx context.Context, a *answer, c *rest.Call) error 
 	if err != nil {
 		return err
 	}
-	further := int64(len(calls) - 1) // each costs as much as a request
-	a.meter.AddRequests(int(further))
-	defer d.requests.Add(-further)
-	if d.requests.Add(further) > d.o.MaxRequests {
+	party, further := fair.Of(ctx), len(calls)-1 // each costs as much as a request
+	a.meter.AddRequests(further)
+	if !d.calls.TryTake(party, further, 0) {
 		return d.tooManyRequests()
 	}
-	outcomes, timeout := make(chan outcome, len(calls)), c.Timeout()
+	defer d.calls.Return(party, further)
+	outcomes := make(chan outcome, len(calls))
+	go d.startLines(ctx, calls, c.Timeout(), outcomes)
+	return sendOutcomes(a, c.Out, outcomes, len(calls))
+}
+
+// startLines gives a call its goroutine only when there is room for it.
+func (d *Door) startLines(ctx context.Context, calls []*rest.Call, timeout time.Duration, outcomes chan<- outcome) {
 	for i, call := range calls {
+		room, err := d.awaitRoom(ctx, call.Body)
+		if err != nil {
+			outcomes <- outcome{i, nil, timedOut(ctx, err, timeout)}
+			continue
+		}
 		go func() {
 			result, err := d.handleLine(ctx, call)
+			room.Release()
 			outcomes <- outcome{i, result, timedOut(ctx, err, timeout)}
 		}()
 	}
-	return sendOutcomes(a, c.Out, outcomes, len(calls))
 }
 
 // handleLine contains a panic, as net/http does for a request's own goroutine.
@@ -56,6 +68,9 @@ func (d *Door) handleLine(ctx context.Context, c *rest.Call) (result any, err er
 			err = firn.Errorf(firn.ErrUnknown, "the node failed during the append, so it may or may not have been applied; see the node's log")
 		}
 	}()
+	if err := fair.Pass(ctx); err != nil {
+		return nil, err
+	}
 	return c.Route.Handle(ctx, c)
 }
 

@@ -17,8 +17,8 @@ const bodyBytesFirst = 4 << 10
 // the body arrives, from a budget that all requests share. free returns it, and
 // must be called after an error, too.
 func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free func(), err error) {
-	taken := 0
-	free = func() { d.bytes.Add(int64(-taken)) }
+	party, taken := fair.Of(r.Context()), 0
+	free = func() { d.bytes.Return(party, taken) }
 	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && encoding != "identity" {
 		return nil, free, refused(http.StatusUnsupportedMediaType, firn.ErrUnsupported, "the content encoding %.40q is not supported; send the body unencoded", encoding)
 	}
@@ -29,10 +29,10 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 		return nil, free, tooLarge()
 	}
 	take := func(n int) error {
-		taken += n
-		if d.bytes.Add(int64(n)) > fair.Limit(d.o.MaxBytesInFlight, max(int64(taken), r.ContentLength)) {
+		if !d.bytes.TryTake(party, n, max(0, int(r.ContentLength)-taken-n)) {
 			return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of request bodies in flight; retry shortly", d.o.MaxBytesInFlight)
 		}
+		taken += n
 		return nil
 	}
 	control := http.NewResponseController(a)

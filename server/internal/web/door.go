@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/internal/service"
@@ -37,13 +38,18 @@ type Door struct {
 	ids atomic.Pointer[storeIDs] // see ownIDs
 
 	requests  atomic.Int64 // requests that are being answered
-	bytes     atomic.Int64 // size of the bodies in memory
 	pageBytes atomic.Int64 // size of the pages that are being sent
+
+	calls  *fair.Budget    // authenticated requests, and the further lines of shared ones
+	bytes  *fair.Budget    // size of the bodies in memory
+	parsed *fair.Semaphore // KiB of the parsed bodies
 }
 
 // New returns a server. Serve starts it.
 func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 	d := &Door{guard: g, metrics: m, o: o.withDefaults()}
+	d.calls, d.bytes = fair.NewBudget(int(d.o.MaxRequests)), fair.NewBudget(int(d.o.MaxBytesInFlight))
+	d.parsed = fair.NewSemaphore(parsedKiBMax, parsedKiBMax/16)
 	d.reading, d.cutReads = context.WithCancelCause(context.Background())
 	d.following, d.cutFollowers = context.WithCancelCause(context.Background())
 	d.http = &http.Server{

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"mime"
 	"net/http"
@@ -73,6 +74,7 @@ type posted struct {
 	drafts    []firn.Draft
 	condition *firn.Condition // nil: none
 	timeout   time.Duration
+	deadline  time.Time
 	keyed     bool // the id comes from the header Idempotency-Key
 }
 
@@ -87,9 +89,20 @@ func (d *Door) readPosted(a *answer, r *http.Request, stream string) (in posted,
 	if in.timeout, in.condition = p.Timeout(), p.Condition(stream); p.Err != nil {
 		return in, free, p.Err
 	}
-	body, free, err := d.body(a, r, m.bytesMax)
+	body, freeBody, err := d.body(a, r, m.bytesMax)
 	if err != nil {
-		return in, free, err
+		return in, freeBody, err
+	}
+	in.deadline = time.Now().Add(in.timeout)
+	ctx, cancel := context.WithDeadline(r.Context(), in.deadline)
+	defer cancel()
+	room, err := d.awaitParsing(ctx, body)
+	free = func() {
+		room.Release()
+		freeBody()
+	}
+	if err != nil {
+		return in, free, inTime(err, in.timeout)
 	}
 	if contentType := r.Header.Get("Content-Type"); contentType != "" && cloudevents.IsJSON(contentType) {
 		body = bytes.TrimPrefix(body, []byte("\uFEFF")) // which RFC 8259 lets a reader pass over

@@ -17,7 +17,7 @@ func Routes() (all []string) {
 }
 
 func (d *Door) Requests() int64  { return d.requests.Load() }
-func (d *Door) BodyBytes() int64 { return d.bytes.Load() }
+func (d *Door) BodyBytes() int64 { return int64(d.bytes.Used()) }
 
 // Fail answers with an error.
 func Fail(w http.ResponseWriter, err error, problems bool) {

@@ -111,7 +111,7 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 	if c.Route.Is(rest.Shared) {
 		return d.answerShared(ctx, a, c)
 	}
-	result, err := c.Route.Handle(ctx, c)
+	result, err := d.handle(ctx, c)
 	if err == nil && result != nil {
 		e := json.NewEncoder(c.Out)
 		e.SetEscapeHTML(false)
@@ -124,6 +124,17 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 		c.Undo()
 	}
 	return err
+}
+
+func (d *Door) handle(ctx context.Context, c *rest.Call) (any, error) {
+	if !c.Route.Is(rest.Waits) && !c.Route.Is(rest.Long) { // these would keep the room for long
+		room, err := d.awaitParsing(ctx, c.Body)
+		defer room.Release()
+		if err != nil {
+			return nil, err
+		}
+	}
+	return c.Route.Handle(ctx, c)
 }
 
 // holdPage counts a large answer until free is called. Large answers share a budget, because

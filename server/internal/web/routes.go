@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/proxied"
 )
 
@@ -97,7 +98,7 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		a := &answer{ResponseWriter: w, start: time.Now(), problems: wantsProblems(r)}
 		defer func() { d.metrics.Answered(to.path, r.Method, a.status, a.began.Sub(a.start)) }()
-		if running := d.requests.Add(1); !to.always && running > d.o.MaxRequests {
+		if running := d.requests.Add(1); !to.always && running > fair.Limit(d.o.MaxRequests, 0) {
 			d.requests.Add(-1)
 			a.fail(d.tooManyRequests())
 			return
@@ -115,6 +116,13 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		}
 		if err == nil {
 			r, err = d.identified(a, r, &to)
+		}
+		if party := fair.Of(r.Context()); err == nil && !to.always {
+			if d.calls.TryTake(party, 1, 0) {
+				defer d.calls.Return(party, 1)
+			} else {
+				err = d.tooManyRequests()
+			}
 		}
 		if err == nil && !to.open {
 			a.meter = d.guard.Meter(r.Context())

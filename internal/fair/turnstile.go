@@ -1,0 +1,76 @@
+package fair
+
+import (
+	"context"
+	"runtime"
+	"runtime/metrics"
+	"sync/atomic"
+	"time"
+)
+
+// Turnstile keeps the backlog of work out of Go's run queue, in which a small call would wait behind
+// all of it. Work calls [Pass] before each step of up to a few milliseconds. That costs almost nothing
+// until the run queue is long. Then the next goroutine holds its place until it has been through
+// the run queue once, and meanwhile the others line up behind it, by party. From then on, each wakes
+// the next when it gets a core itself.
+//
+// Nobody holds a place while working, so a step may take long or block.
+type Turnstile struct {
+	places    *Semaphore
+	inside    atomic.Int64 // goroutines that hold a place or wait for one
+	isCrowded func() bool
+}
+
+// NewTurnstile returns a turnstile for the process's cores.
+func NewTurnstile() *Turnstile {
+	cores := runtime.GOMAXPROCS(0)
+	queue := &runQueue{lengthMax: 4 * uint64(cores), epoch: time.Now()}
+	return &Turnstile{places: NewSemaphore(max(1, cores/2), 0), isCrowded: queue.isLong}
+}
+
+// With is like the function [With], for work that goes through the turnstile.
+func (t *Turnstile) With(ctx context.Context, p Party) context.Context {
+	return context.WithValue(ctx, workerKey{}, worker{p, t})
+}
+
+// Pass waits for the turn of the context's party, if the context has a turnstile. The caller should
+// hold nothing that other parties need. The error is the context's.
+func Pass(ctx context.Context) error {
+	if w := workerOf(ctx); w.turnstile != nil {
+		w.turnstile.pass(ctx, w.party)
+	}
+	return ctx.Err()
+}
+
+func (t *Turnstile) pass(ctx context.Context, p Party) {
+	if t.inside.Load() == 0 && !t.isCrowded() {
+		return
+	}
+	t.inside.Add(1)
+	defer t.inside.Add(-1)
+	place, isFirst := t.places.TryAcquire(p)
+	if isFirst {
+		runtime.Gosched()
+	} else {
+		place, _ = t.places.Acquire(ctx, p) // Pass returns the error
+	}
+	place.Release()
+}
+
+// runQueue samples how many goroutines wait for a core.
+type runQueue struct {
+	lengthMax uint64
+	epoch     time.Time
+	sampledAt atomic.Int64 // milliseconds since epoch
+	wasLong   atomic.Bool
+}
+
+func (q *runQueue) isLong() bool {
+	now := time.Since(q.epoch).Milliseconds()
+	if last := q.sampledAt.Load(); last != now && q.sampledAt.CompareAndSwap(last, now) {
+		sample := []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
+		metrics.Read(sample)
+		q.wasLong.Store(sample[0].Value.Uint64() > q.lengthMax)
+	}
+	return q.wasLong.Load()
+}
