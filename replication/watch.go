@@ -2,38 +2,31 @@ package replication
 
 import (
 	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // refusal records since when a leader has refused everything because of a
 // transfer of leadership. The library may not notice that the transfer has
 // ended, and then refuses forever.
-type refusal struct{ since atomic.Pointer[time.Time] }
+type refusal struct{ stopwatch }
 
 func (r *refusal) note(err error) {
 	if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
-		r.since.Store(nil)
+		r.stop()
 		return
 	}
 	now := time.Now()
 	r.since.CompareAndSwap(nil, &now)
 }
 
-func (r *refusal) lasts() time.Duration {
-	if since := r.since.Load(); since != nil {
-		return time.Since(*since)
-	}
-	return 0
-}
-
 // patience counts how many checks in a row have found the same operation
 // running. It counts checks instead of time, because a process that was paused
-// has not seen its disk hang.
+// or starved has not seen its disk hang.
 type patience struct {
 	of    *stopwatch
 	since *time.Time
@@ -43,8 +36,16 @@ type patience struct {
 	steps    uint64        // its last result
 }
 
-// look returns how many checks have found the current operation running.
+// look is count, and gives an operation that is still running its turns on a core before the next check.
 func (p *patience) look() int {
+	if p.count() > 0 {
+		sleep.LetOthersRun()
+	}
+	return p.looks
+}
+
+// count returns how many checks have found the current operation running.
+func (p *patience) count() int {
 	since, before := p.of.since.Load(), p.steps
 	if p.progress != nil {
 		p.steps = p.progress()
@@ -68,7 +69,9 @@ func (n *Node) watch() {
 	limit := n.o.Timing.Stall
 	tick := time.NewTicker(limit / looks)
 	defer tick.Stop()
-	write, background, apply := patience{of: &n.disk.write}, patience{of: &n.disk.background}, n.newApplyWatch()
+	write := patience{of: &n.disk.write, progress: n.o.Log.EncodingProgress}
+	background := patience{of: &n.disk.background, progress: n.o.Log.EncodingProgress}
+	apply, refusing := n.newApplyWatch(), patience{of: &n.refusal.stopwatch}
 	for {
 		select {
 		case <-tick.C:
@@ -93,18 +96,17 @@ func (n *Node) watch() {
 		if _, err := n.o.Log.LastIndex(); err != nil {
 			n.diskFailed(err)
 		}
-		n.watchRefusal()
+		if time.Duration(refusing.look())*(limit/looks) >= n.o.Timing.Refusal {
+			n.watchRefusal()
+		}
 	}
 }
 
-// watchRefusal stops a leader that refuses appends for too long. To check
+// watchRefusal stops a leader that has refused appends for too long. To check
 // whether it still does, it requests a change of the members that is
 // impossible, because it refers to a configuration that does not exist. So the
 // check writes nothing.
 func (n *Node) watchRefusal() {
-	if n.refusal.lasts() <= n.o.Timing.Refusal {
-		return
-	}
 	if _, leads := n.leading(); !leads {
 		n.refusal.note(nil)
 		return

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // DiskReporter is a [ProgressReporter] that can tell a hanging disk from work that its progress
@@ -38,7 +39,7 @@ func (n *Node) newApplyWatch() *applyWatch {
 // check is called looks times within stall. It returns how many checks in a row have found no
 // progress, and an error if the node must stop.
 func (w *applyWatch) check(looks int, stall time.Duration) (idle int, err error) {
-	idle, hanging := w.work.look(), w.disk.look()
+	idle, hanging := w.work.look(), w.disk.count()
 	switch {
 	case idle >= looks && hanging >= looks-1: // the disk's progress ends one check after the hang begins
 		err = firn.Errorf(firn.ErrUnavailable, "applying the newest entries has not ended for %v; check the disk, then start the node again", stall)
@@ -51,15 +52,15 @@ func (w *applyWatch) check(looks int, stall time.Duration) (idle int, err error)
 // awaitStopped waits until done yields. It gives up after closeWait, unless an entry is being applied
 // and that makes progress.
 func (n *Node) awaitStopped(done <-chan error) error {
-	late := time.NewTicker(closeWait)
-	defer late.Stop()
 	w := n.newApplyWatch()
 	w.work.look()
 	for {
+		late, cancel := sleep.HangTimeout(closeWait)
 		select {
 		case err := <-done:
+			cancel()
 			return err
-		case <-late.C:
+		case <-late.Done():
 		}
 		wasApplying := w.work.since != nil
 		if idle := w.work.look(); idle > 0 || !wasApplying {

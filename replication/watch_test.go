@@ -2,7 +2,11 @@
 
 package replication
 
-import "testing"
+import (
+	"runtime"
+	"sync/atomic"
+	"testing"
+)
 
 func TestSlowApplyIsNotAHang(t *testing.T) {
 	var apply stopwatch
@@ -16,5 +20,26 @@ func TestSlowApplyIsNotAHang(t *testing.T) {
 			}
 		}
 		steps++
+	}
+}
+
+// The watchdog's timer skips the run queue, so on a starved node each turn of a write takes a whole check.
+func TestStarvedWriteIsNotAHang(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const turns, silent = 40, 12
+	var write stopwatch
+	var ended atomic.Bool
+	write.start()
+	go func() {
+		for range turns {
+			runtime.Gosched()
+		}
+		write.stop()
+		ended.Store(true)
+	}()
+	for p := (patience{of: &write}); !ended.Load(); runtime.Gosched() {
+		if looks := p.look(); looks >= silent {
+			t.Fatalf("a write that needs %d turns on a core has hung for %d checks", turns, looks)
+		}
 	}
 }

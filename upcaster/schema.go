@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"regexp"
 	"regexp/syntax"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,9 +36,18 @@ const (
 // Schema is a JSON Schema for the data of one type and version. It is safe for
 // concurrent use.
 type Schema struct {
-	text []byte
-	pool sync.Pool // of *budgeted, each of which only one goroutine can use at a time
+	text   []byte
+	copies []schemaCopy // as many as can validate at once; not a sync.Pool, which garbage collection empties
 }
+
+// schemaCopy is compiled when a validation finds all earlier copies in use.
+type schemaCopy struct {
+	sync.Mutex
+	compiled *budgeted
+}
+
+// schemaCopiesMax limits the memory of a schema on a machine with many cores.
+const schemaCopiesMax = 8
 
 // NewSchema compiles a JSON Schema. Without $schema it is one of draft 2020-12.
 // Formats are checked. Nothing is loaded, so references must lead into the
@@ -45,12 +56,12 @@ func NewSchema(text []byte) (*Schema, error) {
 	if len(text) > SchemaBytesMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "the schema is %d bytes; the limit is %d", len(text), SchemaBytesMax)
 	}
-	s := &Schema{text: slices.Clone(text)}
+	s := &Schema{text: slices.Clone(text), copies: make([]schemaCopy, min(runtime.GOMAXPROCS(0), schemaCopiesMax))}
 	compiled, err := s.compile()
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "the schema: %s", describe(err))
 	}
-	s.pool.Put(compiled)
+	s.copies[0].compiled = compiled
 	return s, nil
 }
 
@@ -68,18 +79,31 @@ func (s *Schema) Validate(contentType string, data []byte) (err error) {
 	if err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the data: %v", err)
 	}
-	b, _ := s.pool.Get().(*budgeted)
-	if b == nil {
-		if b, err = s.compile(); err != nil {
+	c := s.lockCopy()
+	if c.compiled == nil {
+		if c.compiled, err = s.compile(); err != nil {
+			c.Unlock()
 			return firn.Errorf(firn.ErrInternal, "the schema could not be recompiled: %v", err)
 		}
 	}
-	err = b.validate(v, values)
-	s.pool.Put(b)
+	err = c.compiled.validate(v, values)
+	c.Unlock()
 	if err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the data does not match the schema of its type and version: %s", describe(err))
 	}
 	return nil
+}
+
+// lockCopy locks the first free copy, or waits for one.
+func (s *Schema) lockCopy() *schemaCopy {
+	for i := range s.copies {
+		if s.copies[i].TryLock() {
+			return &s.copies[i]
+		}
+	}
+	c := &s.copies[rand.N(len(s.copies))]
+	c.Lock()
+	return c
 }
 
 func (s *Schema) is(boolean string) bool { return string(bytes.TrimSpace(s.text)) == boolean }

@@ -69,7 +69,8 @@ func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema,
 			}))
 		}
 	}
-	schema, closes := dryrun.Schema{Schema: compiled, Category: o.category, Type: o.typ, Version: uint32(o.version)}, compiled.Closes(o.typ)
+	compile := func() (*upcaster.Schema, error) { return compiled, nil }
+	schema, closes := dryrun.Schema{Compile: compile, Category: o.category, Type: o.typ, Version: uint32(o.version)}, compiled.Closes(o.typ)
 	if closes {
 		inForce, err := s.db.Definitions(s.ctx, firn.SchemaDefinition, firn.Point{})
 		if err != nil {

@@ -88,6 +88,10 @@ func (i *Item) parseSchema(d *Document) {
 	if err != nil {
 		d.Fault(n, "%v", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
+	i.setSchema(schema)
+}
+
+func (i *Item) setSchema(schema []byte) {
 	i.source = SchemaSource(i.target.category, i.target.typ, i.target.version, schema)
 	i.Text = indented(i.source)
 }
@@ -113,7 +117,9 @@ func storedSchema(source []byte) ([]byte, schemaTarget) {
 	_ = json.Unmarshal(PlainText(source), &fields) // the store has checked it
 	item := Item{target: schemaTarget{fields.Category, fields.Type, fields.Version}}
 	if d := (&Document{text: PlainText(source)}); d.parse() == nil && d.Get(string(Schema)) != nil {
-		item.parseSchema(d)
+		if schema, ok := d.JSON(d.Get(string(Schema)), rawjson.DepthMax); ok {
+			item.setSchema(schema)
+		}
 	}
 	if item.Text == nil {
 		return indented(PlainText(source)), item.target

@@ -34,6 +34,7 @@ func (l *Log) writeDirect(p place) (done bool, err error) {
 	if d.file == nil {
 		return false, nil
 	}
+	l.encoding.Store(true)
 	head := int(p.at % blockBytes)
 	padded := l.frame.padded(p.at)
 	blocks, size := d.buffer, head+len(padded)
@@ -45,6 +46,7 @@ func (l *Log) writeDirect(p place) (done bool, err error) {
 		}
 	}
 	copy(blocks[head:], padded)
+	l.encoding.Store(false)
 	if _, err := d.file.WriteAt(blocks[:size], p.at-int64(head)); errors.Is(err, syscall.EINVAL) {
 		return false, d.close()
 	} else if err != nil {

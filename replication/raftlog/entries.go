@@ -82,6 +82,7 @@ func (l *Log) beginEntries(entries []*raft.Log) (_ place, err error) {
 // writeEntries completes, writes and syncs the frame. After an error the log has
 // failed.
 func (l *Log) writeEntries(p place, entries []*raft.Log) error {
+	l.encoding.Store(true)
 	values := l.takeLater()
 	l.frame.setValues(values)
 	begin := p.at + int64(len(l.frame.b))

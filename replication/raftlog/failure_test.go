@@ -3,6 +3,7 @@ package raftlog
 import (
 	"errors"
 	"math/rand/v2"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -273,4 +274,40 @@ func TestInterruptedSync(t *testing.T) {
 	l := open(t, fs)
 	must(t, l.StoreLogs(entries(1, 3, 1)))
 	must(t, l.StoreLogs(entries(4, 5, 1)))
+}
+
+func TestOnlyEncodingCountsAsProgress(t *testing.T) {
+	var log atomic.Pointer[Log]
+	var operations atomic.Int32
+	advances := func(l *Log) bool {
+		before := l.EncodingProgress()
+		return l.EncodingProgress() != before
+	}
+	fs := errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if l := log.Load(); l != nil && strings.HasSuffix(op.Path, segmentSuffix) {
+			if operations.Add(1); advances(l) {
+				t.Errorf("a hang in operation %v would count as progress", op.Kind)
+			}
+		}
+		return nil
+	}))
+	l, err := Open(dir, Options{FS: fs, OnFatal: func(error) {}})
+	must(t, err)
+	defer l.Close()
+	batch := entries(1, 10, 1)
+	p, err := l.beginEntries(batch)
+	must(t, err)
+	defer l.end()
+	l.mu.Lock() // holds the write up before it reaches the disk
+	written := make(chan error)
+	go func() { written <- l.writeEntries(p, batch) }()
+	for !advances(l) {
+		runtime.Gosched()
+	}
+	log.Store(l)
+	l.mu.Unlock()
+	must(t, <-written)
+	if operations.Load() == 0 || advances(l) {
+		t.Errorf("after %d operations, the log shows progress: %t", operations.Load(), advances(l))
+	}
 }

@@ -44,6 +44,9 @@ type Log struct {
 	// Changed only by the goroutine that writes. nil: all entries are synced.
 	pending atomic.Pointer[pendingWrite]
 
+	encoding     atomic.Bool   // set by the goroutine that writes, never during access to the disk
+	encodingSeen atomic.Uint64 // see EncodingProgress
+
 	// Used only by the goroutine that writes.
 	frame     frame
 	number    uint64 // of the last frame

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -44,14 +45,23 @@ func (l *Log) begin() error {
 
 func (l *Log) end() { <-l.writing }
 
+// EncodingProgress returns a number that changes from call to call while a write is preparing its
+// bytes. That takes long if they are many and the process is starved, and is not the disk's fault.
+func (l *Log) EncodingProgress() uint64 {
+	if l.encoding.Load() {
+		return l.encodingSeen.Add(1)
+	}
+	return l.encodingSeen.Load()
+}
+
 // idle waits until nobody writes and no file is being created. It returns false
 // after Options.closeMax.
 func (l *Log) idle(kept <-chan struct{}) bool {
-	late := time.NewTimer(l.opts.closeMax)
-	defer late.Stop()
+	late, cancel := sleep.HangTimeout(l.opts.closeMax)
+	defer cancel()
 	select {
 	case l.writing <- struct{}{}:
-	case <-late.C:
+	case <-late.Done():
 		return false
 	}
 	if kept == nil {
@@ -60,7 +70,7 @@ func (l *Log) idle(kept <-chan struct{}) bool {
 	select {
 	case <-kept:
 		return true
-	case <-late.C:
+	case <-late.Done():
 		return false
 	}
 }
@@ -94,6 +104,7 @@ func (l *Log) write(p place) error {
 		start = time.Now()
 	}
 	l.frame.finish(p.segment.mark, l.number+1)
+	l.encoding.Store(false)
 	if planted.Is(planted.TwoWritesUnsynced) && l.pending.Load() != nil || planted.Is(planted.MembersUnsynced) && p.members { // a later sync covers the frame
 		l.number++
 		_, err := p.segment.file.WriteAt(l.frame.b, p.at)

@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 
@@ -21,6 +22,8 @@ type Definitions struct {
 
 	Rules   func() *match.Rules // made at the first call
 	RulesAt firn.Position       // position of the newest change of what Rules are made of
+
+	outlines match.Outlines // of the upcasters in List
 
 	ModelAt firn.Position // position of the newest change, except for those of users and roles
 
@@ -46,7 +49,7 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 		return nil, err
 	}
 	defer it.Close()
-	d := new(Definitions)
+	d := &Definitions{outlines: match.Outlines{}}
 	d.Rules, d.Protections = sync.OnceValue(d.newRules), sync.OnceValue(d.newProtections)
 	return d, EachDefinition(it, 0, keys.MaxPosition, func(v keys.Definition) {
 		d.At = max(d.At, v.Position)
@@ -59,6 +62,9 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 		if makesStates(v.Class) {
 			d.StatesAt = max(d.StatesAt, v.Position)
 		}
+		if v.Class == command.ClassUpcaster {
+			d.outlines.Set(v)
+		}
 		if len(v.Body) > 0 {
 			d.Bytes += v.Size()
 			d.List = append(d.List, v)
@@ -67,7 +73,7 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 }
 
 func (d *Definitions) newRules() *match.Rules {
-	return match.NewRules(d.At, d.Of(command.ClassUpcaster), d.Of(command.ClassTags))
+	return d.outlines.Rules(d.At, d.Of(command.ClassUpcaster), d.Of(command.ClassTags))
 }
 
 func (d *Definitions) Find(class command.Class, name string) (int, bool) {
@@ -96,6 +102,11 @@ func (d *Definitions) With(v keys.Definition) *Definitions {
 	}
 	if makesRules(v.Class) {
 		next.Rules, next.RulesAt = sync.OnceValue(next.newRules), v.Position
+	}
+	if v.Class == command.ClassUpcaster {
+		next.outlines = match.Outlines{}
+		maps.Copy(next.outlines, d.outlines)
+		next.outlines.Set(v)
 	}
 	i, found := d.Find(v.Class, v.Name)
 	if found {

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -27,18 +28,46 @@ type Rules struct {
 	newNames  []newName
 }
 
+// Outlines has upcasters by name, each read at its first use, so that a change of one does not make
+// Apply read the others again. The result is nil for one that cannot be read.
+type Outlines map[string]func() *upcaster.Definition
+
+// Set adds, replaces or deletes an upcaster.
+func (o Outlines) Set(v keys.Definition) {
+	if len(v.Body) == 0 {
+		delete(o, v.Name)
+		return
+	}
+	o[v.Name] = sync.OnceValue(func() *upcaster.Definition {
+		var body struct{ Source string }
+		if json.Unmarshal(v.Body, &body) != nil {
+			return nil
+		}
+		d, err := upcaster.ParseOutline([]byte(body.Source))
+		if err != nil {
+			return nil
+		}
+		return d
+	})
+}
+
 // NewRules reads the definitions of upcasters and of tags. It leaves out upcasters that
 // it cannot read; readers get their events as stored.
 func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
+	o := Outlines{}
+	for _, v := range upcasters {
+		o.Set(v)
+	}
+	return o.Rules(at, upcasters, inForce)
+}
+
+// Rules is [NewRules] for upcasters that have all been set in o.
+func (o Outlines) Rules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
 	r := &Rules{At: at, renamedAt: map[string]firn.Position{}}
 	var outlines []*upcaster.Definition
 	byKey := map[string][]upcaster.TagRule{}
 	for i := range upcasters {
-		var body struct{ Source string }
-		if json.Unmarshal(upcasters[i].Body, &body) != nil {
-			continue
-		}
-		if d, err := upcaster.ParseOutline([]byte(body.Source)); err == nil {
+		if d := o[upcasters[i].Name](); d != nil {
 			outlines = append(outlines, d)
 			for _, typ := range d.RenamesTo() {
 				r.renamedAt[typ] = max(r.renamedAt[typ], upcasters[i].Position)

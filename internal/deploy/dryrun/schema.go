@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
@@ -11,7 +12,8 @@ import (
 
 // Schema is a JSON Schema with the events that it is for.
 type Schema struct {
-	*upcaster.Schema
+	Compile func() (*upcaster.Schema, error) // compiles it once; most dry runs need few schemas, or only their texts
+
 	Name     string
 	Category string // "": all
 	Type     string
@@ -31,8 +33,8 @@ func parseSchema(d *firn.Definition) (s Schema, err error) {
 		return s, err
 	}
 	s = Schema{Name: d.Name, Category: source.Category, Type: source.Type, Version: source.Version, text: source.Schema}
-	s.Schema, err = upcaster.NewSchema(source.Schema)
-	return s, err
+	s.Compile = sync.OnceValues(func() (*upcaster.Schema, error) { return upcaster.NewSchema(source.Schema) })
+	return s, nil
 }
 
 // Beside returns the schema as it is in force together with those among some definitions.
@@ -45,7 +47,13 @@ func (s Schema) Beside(inForce []firn.Definition) Schema {
 	return s
 }
 
-func (s *Schema) closes() bool { return s.Closes(s.Type) }
+func (s *Schema) closes() bool {
+	if s.Type != upcaster.Undeclared {
+		return false
+	}
+	schema, err := s.Compile()
+	return err == nil && schema.Closes(s.Type)
+}
 
 // Covers reports whether the schema is for some events of a stream.
 func (s *Schema) Covers(stream string) bool {
@@ -79,5 +87,9 @@ func (s *Schema) Validate(contentType string, data []byte) error {
 	if s.closes() {
 		return upcaster.ErrUndeclared()
 	}
-	return s.Schema.Validate(contentType, data)
+	schema, err := s.Compile()
+	if err != nil {
+		return err
+	}
+	return schema.Validate(contentType, data)
 }

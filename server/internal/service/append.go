@@ -316,7 +316,7 @@ func (s *Service) checkSchemas(ctx context.Context, writes []command.Write) erro
 	if err != nil {
 		return err
 	}
-	refusal := s.shapes.of(r.Engine).fitAll(writes)
+	refusal := s.shapes.schemas.of(r.Engine).fitAll(writes)
 	if refusal == nil {
 		return nil
 	}
@@ -344,15 +344,15 @@ func isRetry(ctx context.Context, e *engine.Engine, writes []command.Write) (boo
 	return false, nil
 }
 
-func (sh *shapes) fitAll(writes []command.Write) error {
-	if len(sh.schemas) == 0 {
+func (all *schemas) fitAll(writes []command.Write) error {
+	if len(all.byEvent) == 0 {
 		return nil
 	}
 	for i := range writes {
 		for _, b := range writes[i].Records {
 			d, err := record.ParseDraft(b)
 			if err == nil {
-				err = sh.fits(string(writes[i].Stream), &d)
+				err = all.fits(string(writes[i].Stream), &d)
 			}
 			if err != nil {
 				return err

@@ -17,7 +17,7 @@ import (
 func (s *Service) newChecker(r *Replica) *constraints.Checker {
 	return constraints.New(constraints.Options{
 		Engine: r.Engine, Log: r.Log, Cores: s.scheduler, Claims: unique.NewClaims(r.unique),
-		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes.of(r.Engine)} },
+		Definitions: func() constraints.Definitions { return constrainingFolds{s, r.Engine, s.shapes.model(r.Engine)} },
 		MayRead:     func(actor, stream string) bool { return s.mayRead(r, actor, stream) },
 		Refused:     s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
 	})
@@ -34,41 +34,59 @@ func (s *Service) mayRead(r *Replica, actor, stream string) bool {
 	return err == nil && account.Covers(firn.RightRead, stream)
 }
 
-// checkedFolds is [constraints.Definitions].
-type checkedFolds struct {
+// constrainingFolds is [constraints.Definitions].
+type constrainingFolds struct {
 	service *Service
 	engine  *engine.Engine
-	shapes  *shapes
+	model   *model
 }
 
-func (f checkedFolds) Protections() (engine.Protections, firn.Position) {
-	return f.shapes.protections, f.shapes.statesAt
+func (f constrainingFolds) Protections() (engine.Protections, firn.Position) {
+	return f.model.protections, f.model.statesAt
 }
 
-func (f checkedFolds) Invariants(name string) (*snapshot.Declared, unique.BuildID) {
-	if fold := f.shapes.folds[name]; fold != nil && fold.SpansStreams() {
-		return fold, f.shapes.uniqueBuilds[name]
+func (f constrainingFolds) Invariants(name string) (*snapshot.Declared, unique.BuildID) {
+	sh := f.model.only(name)
+	if fold := sh.folds[name]; fold != nil && fold.SpansStreams() {
+		return fold, sh.uniqueBuild
 	}
 	return nil, unique.BuildID{}
 }
 
-func (f checkedFolds) Rules(category string) constraints.Rules { return f.shapes.stateRules[category] }
-
-func (sh *shapes) findStateRules() {
-	sh.stateRules = map[string]constraints.Rules{}
-	for category, p := range sh.protections {
-		text := fmt.Append(nil, sh.statesAt) // what cannot be read has no version
-		if fold := sh.folds[p.Constrained]; fold != nil && touching(sh.unread, category) == nil {
-			text = fmt.Appendf(nil, "%q %x %q", fold.Name(), sh.version(sh.ownVersion(fold), category+"-"), fold.Conserved())
-		}
-		sum := sha256.Sum256(text)
-		sh.stateRules[category] = constraints.Rules(binary.BigEndian.Uint64(sum[:]) | 1)
+func (f constrainingFolds) Rules(category string) constraints.Rules {
+	p, protected := f.model.protections[category]
+	if !protected {
+		return 0
 	}
+	if rules := f.model.only(p.Constrained).stateRules; rules != 0 {
+		return rules
+	}
+	return hashRules(fmt.Append(nil, f.model.statesAt)) // what cannot be read has no version
 }
 
-func (f checkedFolds) Offer(s firn.Snapshot) {
+// withConstraintIDs identifies what the states and unique values of a fold are computed with.
+func (sh *shapes) withConstraintIDs(fold *snapshot.Declared) *shapes {
+	if fold == nil {
+		return sh
+	}
+	version := sh.version(sh.ownVersion(fold), fold.Category()+"-")
+	if touching(sh.unread, fold.Category()) == nil {
+		sh.stateRules = hashRules(fmt.Appendf(nil, "%q %x %q", fold.Name(), version, fold.Conserved()))
+	}
+	if len(fold.Unique()) > 0 {
+		sh.uniqueBuild = unique.IDOf(fold, version)
+	}
+	return sh
+}
+
+func hashRules(text []byte) constraints.Rules {
+	sum := sha256.Sum256(text)
+	return constraints.Rules(binary.BigEndian.Uint64(sum[:]) | 1)
+}
+
+func (f constrainingFolds) Offer(s firn.Snapshot) {
 	if offers := f.service.offersFor(f.engine); offers != nil {
-		offers.add(f.shapes.withVersion(s))
+		offers.add(f.model.only(s.Fold).withVersion(s))
 	}
 }
 
@@ -79,9 +97,16 @@ func (sh *shapes) withVersion(s firn.Snapshot) madeSnapshot {
 	return madeSnapshot{s, sh.foldsExactly(own, s.Stream)}
 }
 
-func (f checkedFolds) Load(ctx context.Context, fold, stream string) (snapshot.Computed, engine.StreamEnd, error) {
-	found, computed, err := f.loadAt(ctx, f.service.checkLoads, fold, stream, firn.Point{})
+func (f constrainingFolds) Load(ctx context.Context, fold, stream string) (snapshot.Computed, engine.StreamEnd, error) {
+	found, computed, err := checkedFolds{f.service, f.engine, f.model.only(fold)}.loadAt(ctx, f.service.checkLoads, fold, stream, firn.Point{})
 	return computed, found.End, err
+}
+
+// checkedFolds computes the states that constraints check.
+type checkedFolds struct {
+	service *Service
+	engine  *engine.Engine
+	shapes  *shapes
 }
 
 var errPartialState = firn.Errorf(firn.ErrProgram, "its first events were truncated or have expired, and no snapshot of this version of the fold covers them")
@@ -104,13 +129,14 @@ func (f checkedFolds) loadAt(ctx context.Context, slots cores.Slots, fold, strea
 	return found, computed, err
 }
 
-func (f checkedFolds) Check(ctx context.Context, name string, state []byte, e *firn.Event) ([]byte, error) {
-	fold, err := f.shapes.fold(e.Stream, name)
+func (f constrainingFolds) Check(ctx context.Context, name string, state []byte, e *firn.Event) ([]byte, error) {
+	sh := f.model.only(name)
+	fold, err := sh.fold(e.Stream, name)
 	if err != nil {
 		return nil, &snapshot.Refusal{Cause: err}
 	}
-	if f.shapes.any {
-		if err := f.shapes.event(ctx, e); err != nil {
+	if sh.any {
+		if err := sh.event(ctx, e); err != nil {
 			return nil, err
 		}
 	}

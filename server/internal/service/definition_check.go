@@ -40,8 +40,12 @@ func (df definer) nextBody(ctx context.Context, r *Replica, change *definitionCh
 }
 
 func checkSchema(text []byte) error {
-	of, schema, err := parseSchema(text)
-	if err != nil || of.typ != upcaster.Undeclared {
+	of, text, err := parseSchema(text)
+	if err != nil {
+		return err
+	}
+	schema, err := upcaster.NewSchema(text)
+	if err != nil {
 		return err
 	}
 	return schema.CheckUndeclared(of.typ, uint64(of.version))
@@ -80,6 +84,9 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 type definitionsAfter struct {
 	engine  *engine.Engine
 	changes []engine.Definition
+
+	model   *model // set only by checkTogether
+	schemas *schemas
 }
 
 func (a *definitionsAfter) of(class command.Class) []engine.Definition {
@@ -102,10 +109,6 @@ func (a *definitionsAfter) defined(class command.Class) []engine.Definition {
 	return slices.DeleteFunc(slices.Clone(a.changes), func(d engine.Definition) bool { return d.Class != class || len(d.Body) == 0 })
 }
 
-func (a *definitionsAfter) shapes() *shapes {
-	return newShapes(0, a.of(command.ClassUpcaster), nil, a.of(command.ClassFold))
-}
-
 // checkTogether returns an error unless the definitions fit each other once all the changes are made.
 // force allows a switch of numbers that loses events.
 func (df definer) checkTogether(ctx context.Context, e *engine.Engine, by author, force bool, changes ...command.Define) error {
@@ -113,6 +116,8 @@ func (df definer) checkTogether(ctx context.Context, e *engine.Engine, by author
 	for _, c := range changes {
 		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
 	}
+	after.model = df.shapes.model(e).next(after.of(command.ClassUpcaster), after.of(command.ClassFold))
+	after.schemas = df.shapes.schemas.of(e).next(0, after.of(command.ClassSchema))
 	for _, check := range []func() error{after.checkUpcasters, after.checkSchemas, after.checkViews, after.checkDeletedFolds, after.checkConstraints} {
 		if err := check(); err != nil {
 			return err
@@ -139,7 +144,7 @@ func (a *definitionsAfter) checkUpcasters() error {
 	for i := range defined {
 		categories[i] = strictyaml.Category([]byte(bodyOf(&defined[i]).Source))
 	}
-	return checkBeside(a.of(command.ClassUpcaster), categories)
+	return a.model.joined().checkBeside(categories)
 }
 
 func (a *definitionsAfter) checkSchemas() error {
@@ -147,21 +152,16 @@ func (a *definitionsAfter) checkSchemas() error {
 	if len(defined) == 0 {
 		return nil
 	}
-	names := map[schemaFor]string{}
-	for _, d := range a.of(command.ClassSchema) { // the changed ones are last
-		text, err := sourceOf(&d)
-		if err != nil {
-			return err
+	covering := map[schemaFor][]*compiled[readSchema]{}
+	for _, c := range a.schemas.list { // the changed ones are last
+		of := c.get().of
+		for _, other := range covering[of] {
+			changes := slices.ContainsFunc(defined, func(next engine.Definition) bool { return next.Name == c.name })
+			if _, err := other.get().compile(); changes && err == nil {
+				return firn.Errorf(firn.ErrAlreadyExists, "the schema %s already covers version %d of %q; change that schema instead", other.name, of.version, of.typ)
+			}
 		}
-		of, _, err := parseSchema(text)
-		if err != nil {
-			continue
-		}
-		changes := slices.ContainsFunc(defined, func(next engine.Definition) bool { return next.Name == d.Name })
-		if other, taken := names[of]; taken && changes {
-			return firn.Errorf(firn.ErrAlreadyExists, "the schema %s already covers version %d of %q; change that schema instead", other, of.version, of.typ)
-		}
-		names[of] = d.Name
+		covering[of] = append(covering[of], c)
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (a *definitionsAfter) checkViews() error {
 	if len(defined) == 0 {
 		return nil
 	}
-	shapes := viewShapes{a.shapes()}
+	shapes := viewShapes{a.model.all()}
 	for i := range defined {
 		d, err := parseView(a.engine, []byte(bodyOf(&defined[i]).Source))
 		if err == nil {

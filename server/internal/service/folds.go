@@ -59,11 +59,6 @@ func (sh *shapes) foldOfCategory(stream string) (*snapshot.Declared, error) {
 }
 
 // foldsFor returns the folds that are declared for a category, sorted by name.
-func (sh *shapes) foldsFor(category string) (found []*snapshot.Declared) {
-	for _, name := range slices.Sorted(maps.Keys(sh.folds)) {
-		if f := sh.folds[name]; f != nil && f.Category() == category {
-			found = append(found, f)
-		}
-	}
-	return found
+func (sh *shapes) foldsFor(category string) []*snapshot.Declared {
+	return slices.Clone(sh.byCategory[category])
 }

@@ -1,13 +1,12 @@
 package service
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -20,104 +19,75 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// shapes has the definitions in force in usable form: upcasters, schemas and
-// folds. It does not change; when a definition changes, a new one is made.
+// shapes has the upcasters and folds in force in usable form. It does not change; when a definition
+// changes, a new one is made.
 type shapes struct {
-	at        firn.Position // of the latest change of a definition
-	upcasters *upcaster.Registry
-	tags      *engine.TagRules
-	any       bool // there are upcasters
-	schemas   map[schemaFor]*upcaster.Schema
-	folds     map[string]*snapshot.Declared
-	versions  map[*snapshot.Declared]firn.FoldVersion // of folds, without upcasters
-	unread    []*unread                               // upcasters that cannot be read
-	unmade    []*unread                               // folds that cannot be read
-
-	protections  engine.Protections
-	statesAt     firn.Position                // see [engine.Engine.Protections]
-	uniqueBuilds map[string]unique.BuildID    // by fold
-	stateRules   map[string]constraints.Rules // by category
+	at          firn.Position // of the latest change of a definition
+	upcasters   *upcaster.Registry
+	tags        *engine.TagRules
+	any         bool // there are upcasters
+	folds       map[string]*snapshot.Declared
+	byCategory  map[string][]*snapshot.Declared         // the folds, sorted by name
+	versions    map[*snapshot.Declared]firn.FoldVersion // of folds, without upcasters
+	unread      []*unread                               // upcasters that cannot be read
+	unmade      []*unread                               // folds that cannot be read
+	protections engine.Protections
 
 	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with command.VersionExactRules
+
+	// Set only by [model.only].
+	uniqueBuild unique.BuildID    // zero: the fold has no unique values
+	stateRules  constraints.Rules // 0: the fold or its upcasters cannot be read
 }
 
-// schemaFor says which events a schema applies to.
-type schemaFor struct {
-	category string // "": every category
-	typ      string
-	version  uint32
-}
+// shapeCache keeps the latest definitions in usable form.
+type shapeCache struct {
+	schemas schemaCache
+	latest  atomic.Pointer[shapes]
 
-// shapeCache keeps the shapes of the latest definitions.
-type shapeCache struct{ latest atomic.Pointer[shapes] }
+	updating sync.Mutex
+	current  atomic.Pointer[model]
+}
 
 // of returns the shapes for the engine's definitions.
 func (c *shapeCache) of(e *engine.Engine) *shapes {
-	_, at := e.Definitions(command.ClassUpcaster)
-	held := c.latest.Load()
-	if held != nil && held.at == at {
-		return held
+	for {
+		held := c.latest.Load()
+		_, at := e.Definitions(command.ClassFold)
+		if held != nil && held.at == at {
+			return held
+		}
+		made := *c.model(e).all()
+		made.at = at
+		if _, latest := e.Definitions(command.ClassFold); latest == at && c.latest.CompareAndSwap(held, &made) {
+			return &made
+		}
 	}
-	isOlder := held != nil && held.at < at
-	if isOlder && e.ModelAt() <= held.at { // only users and roles have changed
-		same := *held
-		same.at = at
-		c.latest.CompareAndSwap(held, &same)
-		return &same
-	}
-	upcasters, at := e.Definitions(command.ClassUpcaster)
-	schemas, _ := e.Definitions(command.ClassSchema)
-	folds, _ := e.Definitions(command.ClassFold)
-	tags := e.TagRules()
-	protections, statesAt := e.Protections()
-	if _, latest := e.Definitions(command.ClassFold); latest != at { // a new fold must not meet an old upcaster
-		return c.of(e)
-	}
-	made := newShapes(at, upcasters, schemas, folds)
-	made.tags, made.protections, made.statesAt = tags, protections, statesAt
-	made.findUniqueBuilds()
-	made.findStateRules()
-	c.latest.Store(made)
-	return made
 }
 
-func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
-	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
-	made.exactFolds, made.versions = map[firn.FoldVersion]bool{}, map[*snapshot.Declared]firn.FoldVersion{}
-	var err error
-	if made.upcasters, made.unread, err = readUpcasters(upcasters); err != nil { // each upcaster was checked together with the others
-		made.upcasters, _ = upcaster.NewRegistry()
-		made.unread = append(made.unread, &unread{class: firn.UpcasterDefinition, name: "set", why: err})
+// model returns the model of the engine's definitions. It compiles none of them.
+func (c *shapeCache) model(e *engine.Engine) *model {
+	_, statesAt := e.Protections()
+	if held := c.current.Load(); held != nil && held.statesAt == statesAt {
+		return held
 	}
-	made.any = len(upcasters) > 0
-	for i := range schemas {
-		text, err := sourceOf(&schemas[i])
-		var of schemaFor
-		var schema *upcaster.Schema
-		if err == nil {
-			of, schema, err = parseSchema(text)
+	c.updating.Lock()
+	defer c.updating.Unlock()
+	for {
+		held := c.current.Load()
+		protections, statesAt := e.Protections()
+		if held != nil && held.statesAt == statesAt {
+			return held
 		}
-		if err != nil {
-			schema = nil // events that need this schema are refused
-		}
-		if of.typ != "" {
-			made.schemas[of] = schema
+		upcasters, _ := e.Definitions(command.ClassUpcaster)
+		folds, _ := e.Definitions(command.ClassFold)
+		made := cmp.Or(held, new(model)).next(upcasters, folds)
+		made.tags, made.protections, made.statesAt = e.TagRules(), protections, statesAt
+		if _, latest := e.Protections(); latest == statesAt { // a new fold must not meet an old upcaster
+			c.current.Store(made)
+			return made
 		}
 	}
-	for i := range folds {
-		text, err := sourceOf(&folds[i])
-		var f *snapshot.Declared
-		if err == nil {
-			f, err = snapshot.Parse(text, storedNumbers(&folds[i]))
-		}
-		if err != nil {
-			made.unmade = append(made.unmade, newUnread(&folds[i], text, err))
-		} else if made.versions[f] = f.Version(nil); f.Exact() {
-			made.exactFolds[made.versions[f]] = true
-		}
-		made.folds[folds[i].Name] = f
-	}
-	return made
 }
 
 // ownVersion is [snapshot.Declared.Version] without upcasters, which is too slow for each load.
@@ -126,85 +96,6 @@ func (sh *shapes) ownVersion(f *snapshot.Declared) firn.FoldVersion {
 		return version
 	}
 	return f.Version(nil)
-}
-
-// parseSchema parses the source of a schema's definition:
-//
-//	{"type": "OrderPlaced", "version": 2, "category": "order", "schema": {…}}
-//
-// Without a category it applies to every stream.
-func parseSchema(text []byte) (of schemaFor, schema *upcaster.Schema, err error) {
-	var fields struct {
-		Type     string          `json:"type"`
-		Version  uint32          `json:"version"`
-		Category string          `json:"category"`
-		Schema   json.RawMessage `json:"schema"`
-	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(text, []byte("\uFEFF"))))
-	d.DisallowUnknownFields()
-	err = d.Decode(&fields)
-	of = schemaFor{fields.Category, fields.Type, fields.Version}
-	if err != nil || d.More() {
-		return of, nil, firn.Errorf(firn.ErrInvalid, `a schema definition must have the form {"type":…, "version":…, "category":…, "schema":{…}}: %v`, err)
-	}
-	switch {
-	case fields.Type == "":
-		return of, nil, firn.Errorf(firn.ErrInvalid, "a schema definition requires a type")
-	case fields.Version == 0:
-		return of, nil, firn.Errorf(firn.ErrInvalid, "the schema definition for %q requires a version of 1 or more", fields.Type)
-	case fields.Category != "":
-		if err := firn.CheckCategory(fields.Category); err != nil {
-			return of, nil, err
-		}
-	}
-	schema, err = upcaster.NewSchema(fields.Schema)
-	return of, schema, err
-}
-
-// fits validates a draft with the schema of its type and version, if there is
-// one.
-func (sh *shapes) fits(stream string, d *record.Draft) error {
-	if len(sh.schemas) == 0 {
-		return nil
-	}
-	of := schemaFor{typ: string(d.Type), version: max(d.Schema, 1)}
-	refused := func(why error) error {
-		e := firn.Errorf(firn.ErrInvalid, "an event of type %q, version %d, for stream %q is refused: %v", of.typ, of.version, stream, why)
-		e.Stream = stream
-		return e
-	}
-	undeclared := true
-	for _, of.category = range []string{firn.Category(stream), ""} {
-		schema, declared := sh.schemas[of]
-		undeclared = undeclared && !declared
-		if declared && schema == nil {
-			return firn.Errorf(firn.ErrProgram, "the schema for events of type %q, version %d, cannot be read by this node; define it again, or delete it", of.typ, of.version)
-		}
-		if declared {
-			contentType := firn.JSON
-			if len(d.ContentType) > 0 {
-				contentType = string(d.ContentType)
-			}
-			if err := schema.Validate(contentType, d.Data); err != nil {
-				return refused(err)
-			}
-		}
-		if of.category == "" {
-			break
-		}
-	}
-	if undeclared && sh.isClosed(stream) {
-		return refused(fmt.Errorf("%w; correct the type or its version, or define a schema. firn schema list shows the existing ones", upcaster.ErrUndeclared()))
-	}
-	return nil
-}
-
-// isClosed reports whether a stream takes only events that have a schema.
-func (sh *shapes) isClosed(stream string) bool {
-	return !firn.IsSystem(stream) && slices.ContainsFunc([]string{firn.Category(stream), ""}, func(category string) bool {
-		schema := sh.schemas[schemaFor{category, upcaster.Undeclared, 1}]
-		return schema != nil && schema.Closes(upcaster.Undeclared)
-	})
 }
 
 // asked returns the query for the engine, which selects at least everything

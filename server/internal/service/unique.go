@@ -27,12 +27,18 @@ func (s *Service) newUniqueIndex(r *Replica) *unique.Index {
 			if protections, defined := r.Engine.Protections(); len(protections) == 0 {
 				return nil, defined
 			}
-			sh := s.shapes.of(r.Engine)
-			for name, id := range sh.uniqueBuilds {
-				f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[name], cores.NewSlots(1), new(record.Decoder)}
-				all = append(all, unique.Source{ID: id, Fold: name, Category: f.fold.Category(), Load: f.load, Compute: f.compute})
+			m := s.shapes.model(r.Engine)
+			for _, p := range m.protections {
+				if !p.Unique {
+					continue
+				}
+				sh := m.only(p.Constrained)
+				if sh.uniqueBuild != (unique.BuildID{}) {
+					f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[p.Constrained], cores.NewSlots(1), new(record.Decoder)}
+					all = append(all, unique.Source{ID: sh.uniqueBuild, Fold: p.Constrained, Category: f.fold.Category(), Load: f.load, Compute: f.compute})
+				}
 			}
-			return all, sh.statesAt
+			return all, m.statesAt
 		},
 	})
 }
@@ -60,15 +66,6 @@ func (s *Service) PurgeUnique(ctx context.Context) error {
 		return err
 	}
 	return r.unique.Purge(ctx)
-}
-
-func (sh *shapes) findUniqueBuilds() {
-	sh.uniqueBuilds = map[string]unique.BuildID{}
-	for name, fold := range sh.folds {
-		if fold != nil && len(fold.Unique()) > 0 {
-			sh.uniqueBuilds[name] = unique.IDOf(fold, sh.version(fold.Version(nil), fold.Category()+"-"))
-		}
-	}
 }
 
 // uniqueFold has the functions of a [unique.Source], which one goroutine calls.

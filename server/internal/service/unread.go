@@ -40,42 +40,53 @@ func touching(all []*unread, category string) *unread {
 	return nil
 }
 
-// readUpcasters joins the defined upcasters. If one of them cannot be read, the others
+// readUpcaster is an upcaster, or the reason why it cannot be read.
+type readUpcaster struct {
+	definition *upcaster.Definition
+	unread     *unread
+}
+
+func parseUpcaster(d *engine.Definition) (u readUpcaster) {
+	text, err := sourceOf(d)
+	if err == nil {
+		u.definition, err = upcaster.Parse(text, storedNumbers(d))
+	}
+	if err != nil {
+		return readUpcaster{unread: newUnread(d, text, err)}
+	}
+	return u
+}
+
+type joinedUpcasters struct {
+	registry *upcaster.Registry
+	readable []*upcaster.Definition
+	unread   []*unread
+	err      error // they do not fit together, so there is no registry
+}
+
+// joinUpcasters joins the defined upcasters. If one of them cannot be read, the others
 // for the same events are left out, because a part of the steps would lead to a
 // shape that never existed.
-func readUpcasters(defined []engine.Definition) (*upcaster.Registry, []*unread, error) {
-	var all []*upcaster.Definition
-	var broken []*unread
-	for i := range defined {
-		text, err := sourceOf(&defined[i])
-		var d *upcaster.Definition
-		if err == nil {
-			d, err = upcaster.Parse(text, storedNumbers(&defined[i]))
-		}
-		if err != nil {
-			broken = append(broken, newUnread(&defined[i], text, err))
-			continue
-		}
-		all = append(all, d)
-	}
-	var sound []*upcaster.Definition
-	for _, d := range all {
-		if touching(broken, d.Category) == nil {
-			sound = append(sound, d)
+func joinUpcasters(defined []*compiled[readUpcaster]) (j joinedUpcasters) {
+	for _, c := range defined {
+		if u := c.get(); u.unread != nil {
+			j.unread = append(j.unread, u.unread)
+		} else {
+			j.readable = append(j.readable, u.definition)
 		}
 	}
-	r, err := upcaster.NewRegistry(sound...)
-	return r, broken, err
+	sound := slices.DeleteFunc(slices.Clone(j.readable), func(d *upcaster.Definition) bool { return touching(j.unread, d.Category) != nil })
+	j.registry, j.err = upcaster.NewRegistry(sound...)
+	return j
 }
 
 // checkBeside refuses upcasters that do not fit together, and new ones for some categories if others
 // for the same events cannot be read.
-func checkBeside(defined []engine.Definition, categories []string) error {
-	_, broken, err := readUpcasters(defined)
-	if err != nil {
-		return err
+func (j joinedUpcasters) checkBeside(categories []string) error {
+	if j.err != nil {
+		return j.err
 	}
-	for _, u := range broken {
+	for _, u := range j.unread {
 		if u.category == "" || slices.Contains(categories, "") || slices.Contains(categories, u.category) {
 			return fmt.Errorf("cannot check it against the other upcasters: %w", u.err())
 		}

@@ -167,7 +167,8 @@ func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) 
 	if err != nil {
 		return nil, err
 	}
-	sh := newShapes(at, upcasters, nil, folds)
+	sh := s.shapes.model(e).next(upcasters, folds).all()
+	sh.at = at
 	sh.tags, err = e.TagRulesAt(at)
 	return sh, err
 }
