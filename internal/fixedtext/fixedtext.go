@@ -57,13 +57,13 @@ func ActualDeleted(revision uint64) string {
 
 // Conflict says that a write's expectation was not met.
 func Conflict(stream, expected, actual string) string {
-	return fmt.Sprintf("stream %q: expected %s, but %s", stream, expected, actual)
+	return fmt.Sprintf("stream %s: expected %s, but %s", quoted(stream), expected, actual)
 }
 
 // ConditionFailed says that a visible event matches a condition.
 func ConditionFailed(condition, position uint64, eventType, stream string, revision uint64, id string) string {
-	return fmt.Sprintf("condition %d failed: the event at position %d matches it (type %q, stream %q, revision %d, id %s); read again and decide again",
-		condition, position, eventType, stream, revision, id)
+	return fmt.Sprintf("condition %d failed: the event at position %d matches it (type %s, stream %s, revision %d, id %s); read again and decide again",
+		condition, position, quoted(eventType), quoted(stream), revision, id)
 }
 
 // MatchedSinceSet says that an event has matched a condition, although it may no longer.
@@ -73,17 +73,17 @@ func MatchedSinceSet(condition, position uint64) string {
 
 // DeletedSinceSet says that one of the schedule's streams was deleted.
 func DeletedSinceSet(stream string, position uint64) string {
-	return fmt.Sprintf("the stream %q was deleted at position %d, after the schedule was set", stream, position)
+	return fmt.Sprintf("the stream %s was deleted at position %d, after the schedule was set", quoted(stream), position)
 }
 
 // Tombstoned says that one of the schedule's streams was tombstoned.
 func Tombstoned(stream string, position uint64) string {
-	return fmt.Sprintf("the stream %q was tombstoned at position %d; its name is out of use for good, choose another", stream, position)
+	return fmt.Sprintf("the stream %s was tombstoned at position %d; its name is out of use for good, choose another", quoted(stream), position)
 }
 
 // IDReused says that another event has the id of one of the schedule's events.
 func IDReused(stream, id string, position uint64) string {
-	return fmt.Sprintf("stream %q holds the id %s at position %d with other content; a new event needs a new id", stream, id, position)
+	return fmt.Sprintf("stream %s holds the id %s at position %d with other content; a new event needs a new id", quoted(stream), id, position)
 }
 
 // AllStored says that the schedule's events are stored already.
@@ -103,8 +103,8 @@ func StoredOutOfOrder(events uint64, firstID string) string {
 
 // StoredAndDeleted says that one of the schedule's events was stored, and deleted with its stream.
 func StoredAndDeleted(id, stream string, stored, deleted uint64) string {
-	return fmt.Sprintf("the event %s is stored in stream %q at position %d already, and the stream was deleted at position %d; with new ids it can begin again, unless it was tombstoned",
-		id, stream, stored, deleted)
+	return fmt.Sprintf("the event %s is stored in stream %s at position %d already, and the stream was deleted at position %d; with new ids it can begin again, unless it was tombstoned",
+		id, quoted(stream), stored, deleted)
 }
 
 // EventsScavenged says that the schedule's events are not in the store.

@@ -7,9 +7,9 @@ import (
 	"go/token"
 	"os"
 	"reflect"
-	"strconv"
 	"testing"
 	"unicode"
+	"unicode/utf8"
 )
 
 var texts = map[string]any{
@@ -86,16 +86,19 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// Names are quoted with %q, which escapes what Go's version of Unicode does not call printable.
+// %q itself escapes what Go's version of Unicode does not call printable.
 func TestQuotingIsUnchanged(t *testing.T) {
 	const printableInUnicode15 = 148998
 	printable := 0
 	for r := range rune(unicode.MaxRune + 1) {
-		if strconv.IsPrint(r) {
+		if q := quoted(string(r)); utf8.ValidRune(r) && (q == `"`+string(r)+`"` || r == '"' || r == '\\') {
 			printable++
 		}
 	}
 	if printable != printableInUnicode15 {
-		t.Errorf("this Go prints %d characters unescaped, and earlier releases %d; quote names with the table of Unicode 15.0", printable, printableInUnicode15)
+		t.Errorf("%d characters are not escaped, and in earlier releases %d", printable, printableInUnicode15)
+	}
+	if got, want := quoted("\u00e9\u2ffc\U0001fae9\xff\n"), `"é\u2ffc\U0001fae9\xff\n"`; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -167,8 +167,23 @@ func TestAppendWithTooManyValuesIsRefused(t *testing.T) {
 	for n := range 26 {
 		writes = append(writes, addressOf(fmt.Sprint("member-", n), fmt.Sprint(n)))
 	}
-	c.refuses(firn.ErrInvalid, "26000 new unique values", writes...)
+	c.refuses(firn.ErrInvalid, "more than 25000 new unique values", writes...)
 	c.accepts(writes[:2]...)
+}
+
+// The last stream of each append would be refused for another reason, if the check got that far.
+func TestLimitsEndTheCheck(t *testing.T) {
+	c := newClub(t, 1, memberRules+`  Grown: .padding = "x" * 500000
+unique: {many: 'if .email == "last" then error("reached") elif .email then range(1000) as $n | [.email, $n] else null end'}`)
+	var claiming, growing []firn.Write
+	for n := range 200 {
+		claiming = append(claiming, addressOf(fmt.Sprint("member-", n), fmt.Sprint(n)))
+		growing = append(growing, firn.To(fmt.Sprint("member-", n), firn.Any, firn.Draft{Type: "Grown"}))
+	}
+	last := addressOf("member-last", "last")
+	c.refuses(firn.ErrInvalid, "more than 25000 new unique values", append(claiming, last)...)
+	c.refuses(firn.ErrInvalid, "adds more than 67108864 bytes to the states", append(growing, last)...)
+	c.accepts(growing[:3]...)
 }
 
 func TestSchedulesClaimValuesInTheirOrder(t *testing.T) {

@@ -2,6 +2,7 @@ package kurrent
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -10,60 +11,50 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
-	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/usage"
 )
 
-func (d *Door) unaryCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (response any, err error) {
-	method := info.FullMethod
+// asStreams registers unary methods as streams, which they are on the wire. Otherwise gRPC would read
+// their requests before the caller is authenticated and has its turn.
+type asStreams struct{ *grpc.Server }
+
+func (s asStreams) RegisterService(unary *grpc.ServiceDesc, server any) {
+	service := grpc.ServiceDesc{ServiceName: unary.ServiceName, HandlerType: unary.HandlerType, Streams: slices.Clone(unary.Streams)}
+	for _, m := range unary.Methods {
+		service.Streams = append(service.Streams, grpc.StreamDesc{StreamName: m.MethodName, Handler: func(server any, stream grpc.ServerStream) error {
+			response, err := m.Handler(server, stream.Context(), stream.RecvMsg, nil)
+			if err != nil {
+				return err
+			}
+			return stream.SendMsg(response)
+		}})
+	}
+	s.Server.RegisterService(&service, server)
+}
+
+func (d *Door) call(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
+	ctx, method := stream.Context(), info.FullMethod
 	var meter *usage.Meter
 	// Clients make these two calls without credentials.
 	if method != pb.Gossip_Read_FullMethodName && method != pb.ServerFeatures_GetSupportedMethods_FullMethodName {
 		if ctx, err = d.authenticate(ctx, header(ctx, "authorization"), connOf(ctx)); err != nil {
-			return nil, d.status(ctx, method, err)
+			return d.status(ctx, method, err)
 		}
 		meter = d.guard.Meter(ctx)
 		defer meter.Release()
 	}
-	_ = fair.Pass(ctx) // the handler meets the error too
 	meter.AddRequests(1)
-	meter.AddReceived(messageBytes(request))
-	if leader := d.forwardTo(ctx, method); leader != "" {
-		response, err = d.forwardUnary(ctx, leader, method, request)
-	} else {
-		response, err = handle(ctx, request)
-	}
-	meter.AddSent(messageBytes(response))
-	return response, d.status(ctx, method, err)
-}
-
-func (d *Door) streamCall(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
-	ctx, method := stream.Context(), info.FullMethod
-	ctx, err := d.authenticate(ctx, header(ctx, "authorization"), connOf(ctx))
+	leave, err := d.awaitReceiving(ctx, info)
 	if err != nil {
 		return d.status(ctx, method, err)
 	}
-	meter := d.guard.Meter(ctx)
-	defer meter.Release()
-	meter.AddRequests(1)
-	_ = fair.Pass(ctx) // the handler meets the error too
-	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter}
+	defer leave()
+	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter, hasMany: info.IsClientStream, leave: leave}
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		return d.status(ctx, method, d.forwardStream(leader, method, stream))
 	}
 	return d.status(ctx, method, handle(server, stream))
 }
-
-// callerStream is a stream whose context has the caller, and whose messages count as its load.
-type callerStream struct {
-	grpc.ServerStream
-	ctx   context.Context
-	meter *usage.Meter
-
-	inTurn int // bytes received since its last turn
-}
-
-func (s *callerStream) Context() context.Context { return s.ctx }
 
 func header(ctx context.Context, name string) string {
 	if values := metadata.ValueFromIncomingContext(ctx, name); len(values) > 0 {

@@ -63,7 +63,8 @@ type Door struct {
 	stop     context.CancelFunc
 
 	running   sync.WaitGroup
-	appending *fair.Budget // see appendingMax
+	appending *fair.Budget    // see appendingMax
+	receiving *fair.Semaphore // see receivingMax
 	leaders   leaders
 	consumers consumers
 }
@@ -71,27 +72,29 @@ type Door struct {
 // Serve answers on the listener until Close.
 func Serve(l net.Listener, guard service.Guard, o Options) *Door {
 	d := &Door{guard: guard, lookup: lookup{guard}, o: o, listener: l, appending: fair.NewBudget(appendingMax)}
+	d.receiving = fair.NewSemaphore(receivingMax, receivingReserve)
 	d.stopping, d.stop = context.WithCancel(context.Background())
 	d.grpc = grpc.NewServer(
 		grpc.Creds(handshaken{}), grpc.ForceServerCodecV2(newCodec()), grpc.InTapHandle(withAbort),
-		grpc.UnaryInterceptor(d.unaryCall), grpc.StreamInterceptor(d.streamCall), grpc.UnknownServiceHandler(unimplemented),
+		grpc.StreamInterceptor(d.call), grpc.UnknownServiceHandler(unimplemented),
 		grpc.MaxRecvMsgSize(messageBytesMax), grpc.MaxHeaderListSize(64<<10), grpc.MaxConcurrentStreams(callsMax),
 		grpc.ConnectionTimeout(handshakeTimeout), grpc.NumStreamWorkers(workers), grpc.WaitForHandlers(true),
 		// Windows that adapt cost a ping and its answer for nearly every small request.
-		grpc.StaticStreamWindowSize(1<<20), grpc.StaticConnWindowSize(8<<20),
+		grpc.StaticStreamWindowSize(windowBytes), grpc.StaticConnWindowSize(8<<20),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 30 * time.Second, Timeout: time.Minute}),
 		// Clients ping idle connections, as often as their connection string says.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Millisecond, PermitWithoutStream: true}),
 	)
-	pb.RegisterStreamsServer(d.grpc, streams{d})
-	pb.RegisterStreamsServiceServer(d.grpc, streamsV2{d})
-	pb.RegisterServerFeaturesServer(d.grpc, features{d})
-	pb.RegisterGossipServer(d.grpc, gossip{d})
-	pb.RegisterOperationsServer(d.grpc, &operations{Door: d})
-	pb.RegisterMonitoringServer(d.grpc, monitoring{d})
-	persistentpb.RegisterPersistentSubscriptionsServer(d.grpc, persistent{d})
-	projectionspb.RegisterProjectionsServer(d.grpc, projections{d})
-	userspb.RegisterUsersServer(d.grpc, users{d})
+	services := asStreams{d.grpc}
+	pb.RegisterStreamsServer(services, streams{d})
+	pb.RegisterStreamsServiceServer(services, streamsV2{d})
+	pb.RegisterServerFeaturesServer(services, features{d})
+	pb.RegisterGossipServer(services, gossip{d})
+	pb.RegisterOperationsServer(services, &operations{Door: d})
+	pb.RegisterMonitoringServer(services, monitoring{d})
+	persistentpb.RegisterPersistentSubscriptionsServer(services, persistent{d})
+	projectionspb.RegisterProjectionsServer(services, projections{d})
+	userspb.RegisterUsersServer(services, users{d})
 	d.http = d.newHTTP()
 
 	// The servers end only when they are stopped: a queue has no other error.

@@ -54,18 +54,6 @@ func forwardedContext(ctx context.Context) context.Context {
 	return metadata.AppendToOutgoingContext(ctx, "requires-leader", "true", "authorization", header(ctx, "authorization"))
 }
 
-func (d *Door) forwardUnary(ctx context.Context, leader, method string, request any) (any, error) {
-	c, err := d.leaders.connect(leader, &d.o)
-	if err != nil {
-		return nil, err
-	}
-	var response encoded
-	var trailer metadata.MD
-	err = c.Invoke(forwardedContext(ctx), method, request, &response, grpc.Trailer(&trailer))
-	grpc.SetTrailer(ctx, trailer)
-	return &response, err
-}
-
 func (d *Door) forwardStream(leader, method string, in grpc.ServerStream) error {
 	c, err := d.leaders.connect(leader, &d.o)
 	if err != nil {

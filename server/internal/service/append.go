@@ -316,7 +316,7 @@ func (s *Service) checkSchemas(ctx context.Context, writes []command.Write) erro
 	if err != nil {
 		return err
 	}
-	refusal := s.shapes.schemas.of(r.Engine).fitAll(writes)
+	refusal := s.shapes.schemas.of(r.Engine).fitAll(ctx, writes)
 	if refusal == nil {
 		return nil
 	}
@@ -344,12 +344,20 @@ func isRetry(ctx context.Context, e *engine.Engine, writes []command.Write) (boo
 	return false, nil
 }
 
-func (all *schemas) fitAll(writes []command.Write) error {
+func (all *schemas) fitAll(ctx context.Context, writes []command.Write) error {
 	if len(all.byEvent) == 0 {
 		return nil
 	}
+	inTurn := 0
 	for i := range writes {
 		for _, b := range writes[i].Records {
+			if inTurn > 4*largeBytes {
+				if err := fair.Pass(ctx); err != nil {
+					return err
+				}
+				inTurn = 0
+			}
+			inTurn += len(b)
 			d, err := record.ParseDraft(b)
 			if err == nil {
 				err = all.fits(string(writes[i].Stream), &d)

@@ -77,7 +77,7 @@ func (b *background) refuseSchedule(due *engine.DueSchedule, now time.Time) *fir
 		err = requireWrites(account, due.Writes)
 	}
 	if err == nil {
-		err = s.shapes.schemas.of(e).fitAll(due.Writes)
+		err = s.shapes.schemas.of(e).fitAll(context.Background(), due.Writes)
 	}
 	if refused := asError(err); refused != nil {
 		return firn.Errorf(refused.Kind, "%.1024s", refused.Message) // many of them must fit into one entry

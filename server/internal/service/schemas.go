@@ -159,4 +159,3 @@ func (all *schemas) isClosed(stream string) bool {
 		return err == nil && schema.Closes(upcaster.Undeclared)
 	})
 }
-

@@ -128,3 +128,22 @@ func TestSlowSharedAppendHoldsUpNoOther(t *testing.T) {
 		})
 	}
 }
+
+func TestFloodOfSharedAppendsKeepsNoOtherUserOut(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{MaxRequests: 20_000})
+	addUser(t, d.store, "boss", firn.UserChange{Role: firn.RoleAdmin})
+	flooder := addUser(t, d.store, "a", firn.UserChange{Role: firn.RoleWrite})
+	other := addUser(t, d.store, "b", firn.UserChange{Role: firn.RoleWrite})
+	freeParsed := d.Occupy(t.Context(), "a", 19_999)
+	d.do("POST", "/v1/appends", linesType+flooder, eventFor("a-1")+"\n"+eventFor("a-2")).wants(t, 503, "concurrent requests")
+	d.do("POST", "/v1/appends?timeout=20ms", linesType+flooder, eventFor("a-1")).wants(t, 200, `"problem"`)
+	if got := d.share(t, other, eventFor("b-1"), eventFor("b-2")); got != "b-1 b-2" {
+		t.Errorf("the other user's outcomes are %q", got)
+	}
+	freeParsed()
+	d.do("GET", "/streams/a-1", other, "").wants(t, 404)
+	if got := d.share(t, flooder, eventFor("a-1")); got != "a-1" {
+		t.Errorf("after the flood, the outcome is %q", got)
+	}
+}

@@ -3,9 +3,11 @@
 package web
 
 import (
+	"context"
 	"net/http"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // Routes are the methods and paths that the door answers.
@@ -32,4 +34,11 @@ func BreakRead(w http.ResponseWriter, accept string, e *firn.Event, n int, end e
 		l.event(e)
 	}
 	l.a.fail(l.broken(end))
+}
+
+// Occupy counts calls as a user's, with as many parsed bodies as the node allows.
+func (d *Door) Occupy(ctx context.Context, user fair.Party, calls int) (freeParsed func()) {
+	d.calls.Take(user, calls)
+	room, _ := d.parsed.AcquireMany(ctx, user, parsedKiBMax)
+	return room.Release
 }
