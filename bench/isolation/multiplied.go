@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/bench"
@@ -14,14 +15,14 @@ import (
 // In these floods, one request or one connection causes much work.
 
 // repeatShared keeps requests of many appends in flight. outcome is in the response once for each.
-func (n *node) repeatShared(ctx context.Context, requests, appends, events int, stream func(line int) string, outcome string) (bench.Measured, error) {
+func (n *node) repeatShared(ctx context.Context, requests, appends, events int, timeout time.Duration, stream func(line int) string, outcome string) (bench.Measured, error) {
 	var body []byte
 	for i := range appends {
 		event := fmt.Sprintf(`{"stream":%q,"type":"Credited","data":1}`, stream(i))
 		body = fmt.Appendf(body, `{"events":[%s%s]}`+"\n", strings.Repeat(event+",", events-1), event)
 	}
 	return n.repeat(ctx, requests, appends*events, func(int) error {
-		response, err := n.post(ctx, "acme", "/v1/appends?timeout=2m", "application/x-ndjson", body)
+		response, err := n.post(ctx, "acme", "/v1/appends?timeout="+timeout.String(), "application/x-ndjson", body)
 		if err == nil && bytes.Count(response, []byte(outcome)) != appends {
 			err = fmt.Errorf("not every outcome has %s: %.200s", outcome, response)
 		}
@@ -32,7 +33,7 @@ func (n *node) repeatShared(ctx context.Context, requests, appends, events int, 
 // sharedAppends has requests of 16 MB.
 func sharedAppends(name, prefix, outcome string) flood {
 	return flood{name: name, unit: "events", probe: appendOverHTTP, load: func(ctx context.Context, n *node) (bench.Measured, error) {
-		return n.repeatShared(ctx, n.scaled(8), n.scaled(1024), 280, func(i int) string { return streamName(prefix, i) }, outcome)
+		return n.repeatShared(ctx, n.scaled(8), n.scaled(1024), 280, 2*time.Minute, func(i int) string { return streamName(prefix, i) }, outcome)
 	}}
 }
 
@@ -44,6 +45,7 @@ constraints: {positive: .numbers | add > 0}
 on: {Credited: '.numbers = [range(%d) + 1]'}
 `
 
+// sharedChecks sends more appends than can be checked before their timeout.
 func sharedChecks() flood {
 	return flood{
 		name: "shared-checks", unit: "events", probe: appendOverHTTP,
@@ -51,7 +53,7 @@ func sharedChecks() flood {
 			return n.define(ctx, firn.FoldDefinition, "account", fmt.Sprintf(tallyFold, n.scaled(5000)))
 		},
 		load: func(ctx context.Context, n *node) (bench.Measured, error) {
-			return n.repeatShared(ctx, n.scaled(20), n.scaled(1000), 1, func(int) string { return "account-acme-0" }, `"index"`)
+			return n.repeatShared(ctx, n.scaled(20), n.scaled(1000), 1, 10*time.Second, func(int) string { return "account-acme-0" }, `"index"`)
 		},
 	}
 }

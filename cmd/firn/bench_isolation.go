@@ -28,6 +28,15 @@ divided by --memory. Memory is measured only on Linux.
 While bolt appends:
   appends        1,000 appends of 200 events are in flight.
   large-appends  200 appends of 1 MB are in flight.
+  checks-beside  400 appends of 250 events wait for the constraints of another category.
+  unique-values  Appends claim 4 million unique values each, and are refused.
+  reads          2,000 reads on one connection each search 20,000 events.
+  deployments    50 views are created beside 100 schemas.
+While bolt appends over HTTP:
+  shared         8 requests of 16 MB are in flight, each with 1,024 appends.
+  forbidden      The same, without the permission to append.
+  shared-checks  20 requests of 1,000 appends go to one stream with a slow fold.
+  dry-runs       A schema whose unions have 16 million combinations is checked.
 While bolt runs SELECT 1:
   queries-8      8 endless queries run.
   queries-24     24 endless queries run.
@@ -44,7 +53,7 @@ While bolt waits for its due schedules:
 Without acme:
   restart        After a restart, bolt appends once to an account of a million events.
 
-With the defaults it takes about 5 minutes and 3 GB of disk space. See
+With the defaults it takes about 8 minutes and 3 GB of disk space. See
 firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return c.runWorkloads(cmd, &r, o.Run) },

@@ -21,7 +21,7 @@ type asStreams struct{ *grpc.Server }
 func (s asStreams) RegisterService(unary *grpc.ServiceDesc, server any) {
 	service := grpc.ServiceDesc{ServiceName: unary.ServiceName, HandlerType: unary.HandlerType, Streams: slices.Clone(unary.Streams)}
 	for _, m := range unary.Methods {
-		service.Streams = append(service.Streams, grpc.StreamDesc{StreamName: m.MethodName, Handler: func(server any, stream grpc.ServerStream) error {
+		service.Streams = append(service.Streams, grpc.StreamDesc{StreamName: m.MethodName, ServerStreams: true, Handler: func(server any, stream grpc.ServerStream) error {
 			response, err := m.Handler(server, stream.Context(), stream.RecvMsg, nil)
 			if err != nil {
 				return err
