@@ -49,7 +49,7 @@ func (d *Door) call(server any, stream grpc.ServerStream, info *grpc.StreamServe
 		return d.status(ctx, method, err)
 	}
 	defer leave()
-	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter, hasMany: info.IsClientStream, leave: leave}
+	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter, hasMany: info.IsClientStream, leave: leave, receivingSince: time.Now()}
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		return d.status(ctx, method, d.forwardStream(leader, method, stream))
 	}

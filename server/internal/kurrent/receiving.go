@@ -50,7 +50,16 @@ type callerStream struct {
 	hasMany bool   // the request is a stream of messages
 	leave   func() // see awaitReceiving
 
-	received int // bytes
+	received, sent               int // bytes, messages
+	receivingSince, sendingSince time.Time
+}
+
+// renewTurn ends a turn that has lasted a millisecond, because the call has worked or has waited for its client.
+func (s *callerStream) renewTurn(since *time.Time) {
+	if time.Since(*since) > time.Millisecond {
+		_ = fair.Pass(s.ctx) // the handler meets the error too
+		*since = time.Now()
+	}
 }
 
 func (s *callerStream) Context() context.Context { return s.ctx }
@@ -61,9 +70,8 @@ func (s *callerStream) RecvMsg(m any) error {
 	if err == nil {
 		bytes := messageBytes(m)
 		s.meter.AddReceived(bytes)
-		if s.received += bytes; s.received%windowBytes < bytes { // a turn for each window
-			_ = fair.Pass(s.ctx) // the handler meets the error too
-		}
+		s.received += bytes
+		s.renewTurn(&s.receivingSince)
 		if batch, ok := m.(*pb.BatchAppendReq); ok && batch.IsFinal {
 			s.meter.AddRequests(1)
 		}
@@ -76,6 +84,9 @@ func (s *callerStream) RecvMsg(m any) error {
 
 func (s *callerStream) SendMsg(m any) error {
 	s.meter.AddSent(messageBytes(m))
+	if s.sent++; s.sent > 1 { // a single response ends its call
+		defer s.renewTurn(&s.sendingSince)
+	}
 	return s.ServerStream.SendMsg(m)
 }
 
