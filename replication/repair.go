@@ -40,7 +40,7 @@ func (n *Node) applyFailed(err error) {
 		n.fatal(err)
 		return
 	}
-	n.log.Error("an entry cannot be applied, since this node's data is corrupt", "error", err)
+	n.log.Error("an entry cannot be applied, since this node's data is corrupt", "repair", "store", "error", err)
 	n.Damaged(err)
 	n.transport.bar(gateRestart)
 	go n.o.OnDamage(err)

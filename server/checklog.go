@@ -35,7 +35,7 @@ func (n *Node) checkLog(r *replica, pace func(bytes int) error) error {
 		return err
 	}
 	err = firn.Errorf(firn.ErrDamaged, "the Raft log was corrupt: %s; the store has all of its entries, and the log's files were replaced", damage)
-	n.log.Error("corruption found and repaired", "error", err)
+	n.log.Error("corruption found and repaired", "repair", "raft-log", "error", err)
 	return err
 }
 
@@ -48,7 +48,7 @@ func isOnlyVoter(nodes []replication.NodeStatus, id string) bool {
 // logDamaged records damage to a replica's Raft log. It is forgotten with the
 // replica, or when everything was found intact.
 func (n *Node) logDamaged(r *replica, err error) {
-	n.log.Error("corruption found", "error", err)
+	n.log.Error("corruption found", "repair", "raft-log", "error", err)
 	r.raft.Damaged(err)
 	n.metrics.Damaged(true)
 	n.mu.Lock()

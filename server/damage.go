@@ -42,7 +42,7 @@ func (n *Node) whole(r *replica) error {
 // damaged records damage to a replica's store and starts the repair. It returns
 // at once, because the caller may hold locks of Pebble.
 func (n *Node) damaged(r *replica, err error) {
-	n.log.Error("corruption found", "error", err)
+	n.log.Error("corruption found", "repair", "store", "error", err)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if r.damage != nil {

@@ -99,14 +99,14 @@ func (n *Node) askForImage(ctx context.Context, r *replica) error {
 func (n *Node) openRepaired(broken part, why error) (r *replica, err error) {
 	err = why
 	if broken == partLog && !n.isolated() {
-		n.log.Error("the Raft log is corrupt; the node gives up its vote until it has a new one", "error", err)
+		n.log.Error("the Raft log is corrupt; the node gives up its vote until it has a new one", "repair", "raft-log", "error", err)
 		if renewing := n.renewLog(); renewing != nil {
 			return nil, errors.Join(err, renewing)
 		}
 		r, broken, err = n.open(nil)
 	}
 	if broken == partStore {
-		n.log.Error("the store is corrupt and cannot be opened; the node waits for a full copy from another node", "error", err)
+		n.log.Error("the store is corrupt and cannot be opened; the node waits for a full copy from another node", "repair", "store", "error", err)
 		r, _, err = n.open(err)
 	}
 	return r, err

@@ -118,7 +118,7 @@ func (n *Node) openDir() (err error) {
 		n.log.Warn("every user on this machine can access the data directory; as its owner, run chmod o-rwx on it", "dir", c.Dir, "error", err)
 	}
 	if n.dir.rewritten != "" {
-		n.log.Error("corruption found and repaired", "file", n.dir.sub(n.dir.rewritten))
+		n.log.Error("corruption found and repaired", "repair", "identity", "file", n.dir.sub(n.dir.rewritten))
 	}
 	if c.DiskReserve == 0 {
 		_, total := n.dir.space()

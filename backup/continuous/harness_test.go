@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -140,7 +139,7 @@ func (w *world) start(nodes int, dir ...string) *cluster {
 	for i, m := range members {
 		c.configs = append(c.configs, server.Config{
 			ID: m.ID, Dir: append(dir, w.t.TempDir())[0], Bootstrap: members, Listen: server.Addresses{Client: addresses[i], Peer: m.Peer},
-			Insecure: true, CacheBytes: 16 << 20, Heartbeat: time.Duration(nodes) * 100 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+			Insecure: true, CacheBytes: 16 << 20, Heartbeat: time.Duration(nodes) * 100 * time.Millisecond, Logger: testenv.NodeLogger(w.t),
 			DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return c.free.Load(), nil },
 			RaftLog: server.RaftLog{SnapshotBytes: 64 << 10, TrailingBytes: 64 << 10},
 			Bucket:  server.Bucket{URL: "s3://unused", Every: 20 * time.Millisecond, Keep: 72 * time.Hour},
@@ -254,7 +253,7 @@ func restoredHash(t *testing.T, dir string, to firn.Position) string {
 	host, listen := peertest.NewSim().Host("n1"), server.Addresses{Client: "n1:7400", Peer: "n1:7410"}
 	node := must(server.StartIn(server.Config{
 		ID: "n1", Dir: dir, Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}}, Insecure: true,
-		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Heartbeat: 20 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Heartbeat: 20 * time.Millisecond, Logger: testenv.NodeLogger(t),
 	}, server.Surroundings{Peers: host, Clients: host, LogFile: 64 << 10}))
 	defer func() { check(node.Close()) }()
 	db := servertest.Dial(t, listen.Client, client.Options{Dial: host.Dial})

@@ -242,7 +242,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	}
 	if l.owner.corrupt != nil {
 		l.wantBase("the record of the history's owner is corrupt")
-		l.Logger.Warn("the bucket needs a new base backup", "reason", l.owner.corrupt)
+		l.Logger.Warn("the bucket needs a new base backup", "repair", "bucket", "reason", l.owner.corrupt)
 	}
 	if end == 0 { // the first base will have all before
 		end = l.Engine.Mark().Index

@@ -174,7 +174,7 @@ func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied
 		return nil, 0, err
 	}
 	if r, err := taking.Repairs(); err == nil && len(r.Files) > 0 { // the base is complete without this report
-		m.Logger.Warn("repaired corrupt or missing files in the bucket", "files", r.Files, "bases", r.Healed)
+		m.Logger.Warn("repaired corrupt or missing files in the bucket", "repair", "bucket", "files", r.Files, "bases", r.Healed)
 	}
 	return manifest, taking.Copied, nil
 }

@@ -3,13 +3,13 @@
 package main
 
 import (
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -41,7 +41,7 @@ func (a archiving) Start(c server.Config) (local.Node, error) {
 
 func TestArchiveIsShown(t *testing.T) {
 	t.Parallel()
-	l, err := local.Start(archiving{url: "file://" + t.TempDir()}, t.TempDir(), testPlaces(t, 1), slog.New(slog.DiscardHandler))
+	l, err := local.Start(archiving{url: "file://" + t.TempDir()}, t.TempDir(), testPlaces(t, 1), testenv.NodeLogger(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -23,7 +23,7 @@ func startArchiving(t *testing.T, bucketDir, keyFile string) (o *overTCP, node *
 	listen := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
 	node, err := server.StartIn(server.Config{
 		ID: "n1", Dir: t.TempDir(), Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}},
-		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Heartbeat: 100 * time.Millisecond, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Heartbeat: 100 * time.Millisecond, Logger: testenv.NodeLogger(t),
 		Bucket: server.Bucket{URL: "file://" + bucketDir, KeyFile: keyFile, Every: 10 * time.Millisecond}, Archive: server.Archive{AboveBytes: 1},
 	}, server.Surroundings{Store: engine.Settings{LayerEvents: 10, Window: 5}})
 	if err != nil {

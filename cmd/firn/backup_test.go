@@ -6,7 +6,6 @@ import (
 	"context"
 	"io"
 	"iter"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -70,7 +69,7 @@ func TestBackup(t *testing.T) {
 
 	// Its own cluster, which it begins alone.
 	places := testPlaces(t, 1)
-	config := server.Config{ID: "r1", Dir: to, Listen: places[0], Join: o.addr, Logger: slog.New(slog.DiscardHandler)}
+	config := server.Config{ID: "r1", Dir: to, Listen: places[0], Join: o.addr, Logger: testenv.NodeLogger(t)}
 	if _, err := server.Start(config); err == nil || !strings.Contains(err.Error(), "--bootstrap r1="+places[0].Peer) {
 		t.Errorf("a restored store that is to join: %v", err)
 	}

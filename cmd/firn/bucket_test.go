@@ -23,7 +23,7 @@ import (
 func startWithBucket(t *testing.T, dir string, b server.Bucket, log slog.Handler) *overTCP {
 	t.Helper()
 	b.Every = 10 * time.Millisecond
-	l, err := local.Start(local.WithBucket{Launcher: local.InProcess{}, Bucket: b}, dir, testPlaces(t, 1), slog.New(log))
+	l, err := local.Start(local.WithBucket{Launcher: local.InProcess{}, Bucket: b}, dir, testPlaces(t, 1), slog.New(slog.NewMultiHandler(testenv.NodeLogger(t).Handler(), log)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -91,7 +91,7 @@ func (a archivingTo) Start(c server.Config) (local.Node, error) {
 func TestProofsWithoutTheArchive(t *testing.T) {
 	t.Parallel()
 	bucket, dir := buckettest.NewMemory(time.Now), filepath.Join(t.TempDir(), "audit")
-	l, err := local.Start(archivingTo{bucket: bucket}, t.TempDir(), testPlaces(t, 1), slog.New(slog.DiscardHandler))
+	l, err := local.Start(archivingTo{bucket: bucket}, t.TempDir(), testPlaces(t, 1), testenv.NodeLogger(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func checkRestoredProofs(t *testing.T, dir, backups, at string) {
 	if r := o.run("", "restore", backups, "--at", at, "--to", filepath.Join(to, "n1")); json.Unmarshal([]byte(r.out), &restore) != nil {
 		t.Fatalf("%+v", r)
 	}
-	l, err := local.Start(local.InProcess{}, to, testPlaces(t, 1), slog.New(slog.DiscardHandler))
+	l, err := local.Start(local.InProcess{}, to, testPlaces(t, 1), testenv.NodeLogger(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -106,7 +106,7 @@ func TestACopyOfAnOlderClusterVersion(t *testing.T) {
 	listen, dir := testPlaces(t, 1)[0], t.TempDir()
 	config := server.Config{
 		ID: "n1", Dir: t.TempDir(), Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}},
-		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Logger: testenv.NodeLogger(t),
 	}
 	o := &overTCP{t: t, addr: listen.Client}
 	start := func() *server.Node {

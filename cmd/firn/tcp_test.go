@@ -5,7 +5,6 @@ package main
 import (
 	"bytes"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -33,7 +32,7 @@ type overTCP struct {
 
 func startNodes(t *testing.T, nodes int) *overTCP {
 	t.Helper()
-	l, err := local.Start(local.InProcess{}, t.TempDir(), testPlaces(t, nodes), slog.New(slog.DiscardHandler))
+	l, err := local.Start(local.InProcess{}, t.TempDir(), testPlaces(t, nodes), testenv.NodeLogger(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,6 +31,7 @@ type Cluster struct {
 	dir    string
 	in     server.Surroundings
 	set    func(i int, c *server.Config)
+	logger *slog.Logger
 	nodes  []*server.Node // nil: stopped
 }
 
@@ -75,7 +76,7 @@ func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *serve
 		in.Peers, in.Clients, in.OwnCores = network, network, true
 	}
 	c := &Cluster{t: t, places: places(t, n), first: n, dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
-	c.listen = map[int]server.Addresses{}
+	c.listen, c.logger = map[int]server.Addresses{}, testenv.NodeLogger(t)
 	c.Addresses = clientAddresses(c.places)
 	t.Cleanup(func() {
 		for i := range c.nodes {
@@ -94,12 +95,17 @@ func (c *Cluster) Run(i int) {
 	c.t.Helper()
 	config := server.Config{
 		ID: id(i), Dir: c.Dir(i), Listen: c.places[i], Bootstrap: members(c.places[:c.first]),
-		CacheBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 64 << 20,
 	}
 	if i >= c.first {
 		config.Bootstrap, config.Join = nil, c.Address(0)
 	}
 	c.set(i, &config)
+	if config.Logger == nil {
+		config.Logger = c.logger
+	} else {
+		config.Logger = slog.New(slog.NewMultiHandler(c.logger.Handler(), config.Logger.Handler()))
+	}
 	n, err := server.StartIn(config, c.in)
 	if err != nil {
 		c.t.Fatalf("node %s: %v", id(i), err)

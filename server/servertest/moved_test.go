@@ -3,7 +3,6 @@
 package servertest_test
 
 import (
-	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 )
@@ -29,7 +29,7 @@ func TestMovedNodeJoinsAgain(t *testing.T) {
 			}
 			c := server.Config{
 				ID: id, Dir: "data", Listen: server.Addresses{Client: id + port + "00", Peer: id + port + "10"},
-				Insecure: true, CacheBytes: 16 << 20, Logger: slog.New(slog.DiscardHandler),
+				Insecure: true, CacheBytes: 16 << 20, Logger: testenv.NodeLogger(t),
 			}
 			set(&c)
 			n, err := server.StartIn(c, server.Surroundings{FS: disks[id], Peers: sim.Host(id), Clients: sim.Host(id), LogFile: 256 << 10})

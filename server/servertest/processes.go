@@ -94,8 +94,12 @@ func (p *Processes) begin(flags ...string) {
 	p.t.Helper()
 	p.t.Cleanup(func() {
 		for i := range p.nodes {
+			if p.nodes[i] == nil {
+				continue
+			}
 			p.Kill(i)
-			if p.t.Failed() && p.nodes[i] != nil {
+			testenv.CheckRepairs(p.t, p.Log(i))
+			if p.t.Failed() {
 				p.t.Logf("node %s said at last:\n%s", id(i), p.nodes[i].log.end(30))
 			}
 		}

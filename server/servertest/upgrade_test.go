@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -44,7 +43,7 @@ func (u *upgraded) start(id, join string, knows uint64) (*server.Node, error) {
 	}
 	c := server.Config{
 		ID: id, Dir: "/data", Insecure: true, Listen: server.Addresses{Client: id + ":7400", Peer: id + ":7410"}, Join: join,
-		CacheBytes: 8 << 20, DiskFree: func() (uint64, error) { return 100 << 30, nil }, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 8 << 20, DiskFree: func() (uint64, error) { return 100 << 30, nil }, Logger: testenv.NodeLogger(u.t),
 	}
 	if join == "" {
 		for _, name := range upgradedNames {

@@ -192,6 +192,6 @@ func (x *Index) drop(which func(*table) bool) bool {
 // discard drops a table that cannot be read. If it has just been replaced, that is no damage.
 func (x *Index) discard(t *table, reason error) {
 	if x.drop(func(other *table) bool { return other == t }) {
-		x.log.Warn("an index file cannot be used; no event is lost, and a running node builds it again", "file", x.path(t), "error", reason)
+		x.log.Warn("an index file cannot be used; no event is lost, and a running node builds it again", "repair", "hash-index", "file", x.path(t), "error", reason)
 	}
 }

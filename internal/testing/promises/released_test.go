@@ -4,7 +4,6 @@ package promises
 
 import (
 	"errors"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/restore"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -141,7 +141,7 @@ func opens(t *testing.T, kept keptStore) {
 	place := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
 	n, err := server.Start(server.Config{
 		ID: "n1", Dir: kept.dir, Listen: place, Bootstrap: []server.Member{{ID: "n1", Peer: place.Peer}},
-		CacheBytes: 16 << 20, Scavenge: server.Scavenge{Off: true}, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 16 << 20, Scavenge: server.Scavenge{Off: true}, Logger: testenv.NodeLogger(t),
 		Bucket:      server.Bucket{URL: kept.bucket},
 		PurgeWithin: math.MaxInt64, // a purge that is overdue would add events to the listing
 	})

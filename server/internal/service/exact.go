@@ -68,7 +68,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 		}
 		// If the fold fails, or takes too long, the old snapshot is all that will be left of the events.
 		if err := s.renewSnapshot(ctx, r.Engine, sh, f, actor, &info); err != nil {
-			s.options.Logger.Warn("could not recompute a snapshot from an earlier release before hiding its events; keeping the old snapshot",
+			s.options.Logger.Warn("could not recompute a snapshot from an earlier release before hiding its events; keeping the old snapshot", "repair", "snapshot",
 				"stream", stream, "fold", f.Name(), "revision", info.Revision, "error", err)
 		}
 	}

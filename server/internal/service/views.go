@@ -101,7 +101,7 @@ func (s *Service) removeViewFiles() error {
 		return nil
 	}
 	if s.hasViewFiles() {
-		s.options.Logger.Warn("a purge is removing the rows of views, because this node does not keep them up to date; they are rebuilt when it does", "directory", dir)
+		s.options.Logger.Warn("a purge is removing the rows of views, because this node does not keep them up to date; they are rebuilt when it does", "repair", "views", "directory", dir)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return err

@@ -171,6 +171,7 @@ func (b *build) begin(ctx context.Context) error {
 			b.progress, b.saved, b.loadedAt = *stored, stored.Position, stored.Head
 			return nil
 		}
+		b.index.o.Logger.Warn("rebuilding the index of unique values", "repair", "unique-index", "fold", b.Fold, "reason", "it does not match the store's events")
 	}
 	b.index.o.Logger.Info("building the index of unique values", "fold", b.Fold)
 	var fresh progress

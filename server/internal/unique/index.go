@@ -86,6 +86,7 @@ func (x *Index) step(ctx context.Context) (task.Next, error) {
 
 // discard removes files that cannot be used. The next step builds them again.
 func (x *Index) discard(why error) error {
+	x.o.Logger.Warn("rebuilding the index of unique values", "repair", "unique-index", "reason", why)
 	return errors.Join(fmt.Errorf("its files are built again: %w", why), x.removeAll(0))
 }
 

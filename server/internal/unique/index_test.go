@@ -20,6 +20,7 @@ import (
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -54,7 +55,7 @@ func (n *node) start() {
 	n.stop()
 	source := Source{ID: theBuild, Fold: "member", Category: "member", Load: n.load, Compute: compute}
 	n.index = New(Options{
-		Engine: n.store.Engine(), Log: n, Disk: n.disk, Now: time.Now, Logger: slog.New(slog.DiscardHandler),
+		Engine: n.store.Engine(), Log: n, Disk: n.disk, Now: time.Now, Logger: testenv.NodeLogger(n.t),
 		Sources: func() ([]Source, firn.Position) { return []Source{source}, 1 },
 	})
 	n.claims = NewClaims(n.index)

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -46,7 +45,7 @@ func start(t *testing.T) *node {
 	n := &node{t: t}
 	n.config = server.Config{
 		ID: "n1", Dir: t.TempDir(), Bootstrap: []server.Member{{ID: "n1", Peer: peer}}, CacheBytes: 16 << 20, Heartbeat: 20 * time.Millisecond,
-		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: slog.New(slog.DiscardHandler),
+		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: testenv.NodeLogger(t),
 		DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return n.free.Load(), nil },
 	}
 	n.free.Store(1 << 40)

@@ -3,8 +3,6 @@ package query
 import (
 	"context"
 
-	"github.com/ncruces/go-sqlite3"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
@@ -16,12 +14,9 @@ func (x *Executor) CheckFile(ctx context.Context) (faults []string) {
 	defer cancel()
 	var damage error
 	_ = x.read(limited, func(_ context.Context, r *reader, _ *schema.Catalog) error { // a busy node is no fault
-		damage = r.Each(schema.Statement{SQL: "PRAGMA quick_check(1)"}, func(stmt *sqlite3.Stmt) {
-			if text := stmt.ColumnText(0); text != "ok" {
-				faults = append(faults, "the views file is corrupt, and is being rebuilt: "+text)
-			}
-		})
-		if len(faults) > 0 {
+		var fault string
+		if fault, damage = r.QuickCheck(); fault != "" {
+			faults = append(faults, "the views file is corrupt, and is being rebuilt: "+fault)
 			return schema.ErrStale
 		}
 		return damage

@@ -115,6 +115,16 @@ func (c *DB) GiveBack(s Statement, stmt *sqlite3.Stmt) {
 	c.prepared[s] = stmt
 }
 
+// QuickCheck reads every page in use, and describes the first fault; "" if there is none.
+func (c *DB) QuickCheck() (fault string, err error) {
+	err = c.Each(Statement{SQL: "PRAGMA quick_check(1)"}, func(stmt *sqlite3.Stmt) {
+		if text := stmt.ColumnText(0); text != "ok" {
+			fault = text
+		}
+	})
+	return fault, err
+}
+
 // BindAll sets the first parameters of a statement.
 func BindAll(stmt *sqlite3.Stmt, args ...any) error {
 	for i, arg := range args {

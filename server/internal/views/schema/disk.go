@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"encoding/binary"
 	"errors"
 	"io"
 	"math"
@@ -170,14 +171,29 @@ func (f walFile) Close() error {
 	return f.File.Close()
 }
 
-// draftFile is the copy that a rewrite makes.
+// draftFile is the database that a rewrite makes.
 type draftFile struct {
 	vfs.File
 	disk *DiskGuard
 }
 
-func (f draftFile) WriteAt(p []byte, offset int64) (int, error) {
-	return f.disk.extend(f.File, p, offset)
+// WriteAt gives a page its checksum. The library does so only once it has seen the file's header, which
+// VACUUM INTO writes after all pages that have not fit in the cache.
+func (f draftFile) WriteAt(page []byte, offset int64) (int, error) {
+	setChecksum(page)
+	return f.disk.extend(f.File, page, offset)
+}
+
+// setChecksum fills a page's last 8 bytes as SQLite's cksumvfs does: with two running sums of the
+// little-endian words before them.
+func setChecksum(page []byte) {
+	end := len(page) - 8
+	var sums [2]uint32
+	for word := range end / 4 {
+		sums[word%2] += binary.LittleEndian.Uint32(page[4*word:]) + sums[1-word%2]
+	}
+	binary.LittleEndian.PutUint32(page[end:], sums[0])
+	binary.LittleEndian.PutUint32(page[end+4:], sums[1])
 }
 
 // scratchFile is a file in which a build sorts.

@@ -176,7 +176,7 @@ func (w *Writer) loadBuild(s schema.StoredBuild, p *schema.Layout, mayBeOld bool
 		return err
 	}
 	if !usable {
-		w.logger.Warn("rebuilding the view", "view", s.Name, "reason", "an earlier release has stored its rows in another format")
+		w.logger.Warn("rebuilding the view", "repair", "view", "view", s.Name, "reason", "an earlier release has stored its rows in another format")
 		return w.dropStored(s.ID)
 	}
 	if p.ID != s.ID {
@@ -242,7 +242,7 @@ var (
 
 // startOver removes the file, so that all views are built again.
 func (w *Writer) startOver(reason error) error {
-	w.logger.Warn("rebuilding the views", "reason", reason)
+	w.logger.Warn("rebuilding the views", "repair", "views", "reason", reason)
 	if err := w.removeFile(); err != nil {
 		return err
 	}

@@ -3,9 +3,12 @@ package writer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"time"
+
+	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -76,7 +79,7 @@ func (w *Writer) restartBuilds(ids []string) error {
 		if !slices.Contains(ids, b.ID) {
 			continue
 		}
-		w.logger.Warn("rebuilding the view", "view", b.Name, "reason", errPurgeWaits)
+		w.logger.Warn("rebuilding the view", "repair", "view", "view", b.Name, "reason", errPurgeWaits)
 		w.reconciled = false
 		w.opened++ // the new build has the same id, and counts its changes from zero
 		err := w.disk.Borrow(func() error {
@@ -89,12 +92,20 @@ func (w *Writer) restartBuilds(ids []string) error {
 	return nil
 }
 
+// errBadCopy says that a rewrite has failed, and has left the file intact and open.
+var errBadCopy = errors.New("copying the views file failed")
+
+// rewriteOrRemove keeps an intact file after one bad copy, and fails. After two in a row it removes
+// the file, because erased text must not outlive a lasting fault.
 func (w *Writer) rewriteOrRemove(ctx context.Context) error {
 	err := schema.Guarded(func() error { return w.rewrite(ctx) })
-	if err != nil && ctx.Err() == nil {
-		return w.startOver(err)
+	if err != nil && ctx.Err() != nil {
+		return err
 	}
-	return err
+	if w.copyFailed = errors.Is(err, errBadCopy) && !w.copyFailed; err == nil || w.copyFailed {
+		return err
+	}
+	return w.startOver(err)
 }
 
 // expedite makes all limits due by a time. The leader may have scavenged by another clock.
@@ -144,9 +155,7 @@ func (w *Writer) rewrite(ctx context.Context) error {
 	if w.disk.Admit(before.used, schema.WriteMarginBytes) != nil {
 		return errNoRoomToCopy
 	}
-	old := w.db.SetInterrupt(ctx)
-	err = w.db.Run(schema.Statement{SQL: "VACUUM INTO ?"}, draft)
-	if w.db.SetInterrupt(old); err != nil {
+	if err := w.copyTo(ctx, draft); err != nil {
 		return errors.Join(err, os.RemoveAll(draft))
 	}
 	w.readers.Exclusively(func() {
@@ -169,5 +178,36 @@ func (w *Writer) rewrite(ctx context.Context) error {
 			b.db = w.db
 		}
 	})
+	return err
+}
+
+// copyTo writes a copy of the file, and reads every page of it back.
+func (w *Writer) copyTo(ctx context.Context, draft string) error {
+	old := w.db.SetInterrupt(ctx)
+	err := w.db.Run(schema.Statement{SQL: "VACUUM INTO ?"}, draft)
+	w.db.SetInterrupt(old)
+	if schema.IsFull(err) || schema.NeedsNewFile(err) {
+		return err
+	}
+	if err == nil {
+		err = schema.Guarded(func() error { return w.checkCopy(ctx, draft) })
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %s", errBadCopy, err.Error()) // not wrapped, or it would pass for corruption of the file
+	}
+	return nil
+}
+
+func (w *Writer) checkCopy(ctx context.Context, draft string) error {
+	db, err := w.files.Connect(draft, sqlite3.OPEN_READONLY, writerMemoryBytes)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	db.SetInterrupt(ctx)
+	fault, err := db.QuickCheck()
+	if fault != "" {
+		return errors.New(fault)
+	}
 	return err
 }

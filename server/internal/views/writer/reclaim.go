@@ -82,7 +82,7 @@ func (w *Writer) reclaim(ctx context.Context, s engine.Sight) (pause time.Durati
 	vacuums := mode != 0
 	room := w.disk.Room()
 	if len(w.sizes.dropped) == 0 && !vacuums { // release 0.3 has created the file, and only its copy can shrink
-		if room < u.used+schema.BuildMarginBytes {
+		if w.copyFailed || room < u.used+schema.BuildMarginBytes {
 			return idlePause, w.finishReclaiming()
 		}
 		return idlePause, w.rewriteOrRemove(ctx)

@@ -123,7 +123,7 @@ func (w *Writer) abandonPassesFor(needy *build) {
 
 // abandonPass returns a build to the order of the log for good. An incomplete one begins again.
 func (w *Writer) abandonPass(b *build) {
-	w.logger.Warn("building the view more slowly, because there is not enough disk space to sort its events", "view", b.Name)
+	w.logger.Warn("building the view more slowly, because there is not enough disk space to sort its events", "repair", "view-sort", "view", b.Name)
 	w.unsorted[b.ID] = true
 	b.dropFollower()
 	b.closePass()

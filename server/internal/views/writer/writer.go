@@ -96,6 +96,7 @@ type Writer struct {
 	shrunk    bool                // the file will get shorter with the next checkpoint
 
 	expiryRefused time.Time // when the disk had no room for expirePaused
+	copyFailed    bool      // see rewriteOrRemove
 
 	trouble   string
 	distance  firn.Position // of the unfinished builds from the head, after their last slice
