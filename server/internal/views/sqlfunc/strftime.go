@@ -57,8 +57,7 @@ func (r reading) appendField(text []byte, letter byte) []byte {
 	case 'e':
 		return appendPadded(text, t.Day())
 	case 'F':
-		text = appendTwo(append(appendYear(text, t.Year()), '-'), int(t.Month()))
-		return appendTwo(append(text, '-'), t.Day())
+		return r.appendDate(text)
 	case 'j':
 		return t.AppendFormat(text, "002")
 
@@ -90,7 +89,7 @@ func (r reading) appendField(text []byte, letter byte) []byte {
 		return appendYear(text, year)
 	case 'g':
 		year, _ := t.ISOWeek()
-		return fmt.Appendf(text, "%02d", year%100)
+		return appendTwo(text, max(year, -year)%100)
 	case 'V':
 		_, week := t.ISOWeek()
 		return appendTwo(text, week)
@@ -119,8 +118,11 @@ func (r reading) appendField(text []byte, letter byte) []byte {
 func daysSinceMonday(t time.Time) int { return int(t.Weekday()+6) % 7 }
 
 func appendYear(text []byte, year int) []byte {
-	if year < 0 || year > 9999 {
-		return fmt.Appendf(text, "%04d", year)
+	if year < 0 {
+		text, year = append(text, '-'), -year
+	}
+	if year > 9999 {
+		return fmt.Appendf(text, "%d", year)
 	}
 	return appendTwo(appendTwo(text, year/100), year%100)
 }

@@ -135,11 +135,7 @@ func trimSpaces(text []byte) []byte {
 // appendDate appends YYYY-MM-DD.
 func (r reading) appendDate(text []byte) []byte {
 	year, month, dayOfMonth := r.fields().Date()
-	if year < 0 {
-		text, year = append(text, '-'), -year
-	}
-	text = appendTwo(appendTwo(text, year/100), year%100)
-	text = appendTwo(append(text, '-'), int(month))
+	text = appendTwo(append(appendYear(text, year), '-'), int(month))
 	return appendTwo(append(text, '-'), dayOfMonth)
 }
 
