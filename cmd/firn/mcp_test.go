@@ -238,6 +238,13 @@ func TestMCPHasTheCallersPermissionsAndContext(t *testing.T) {
 	o.want(exitUsage, "remove the flag", "mcp", "-o", "table")
 }
 
+func TestMCPOutlastsAnOversizedArgument(t *testing.T) {
+	t.Parallel()
+	a := startAssistant(t, map[string]string{"FIRN_ADDR": servertest.FreeAddress(t)})
+	a.want(true, "the limit is 16 MiB", "check", `{"definition":"`+strings.Repeat("x", 20e6)+`"}`)
+	a.want(false, "16 MiB", "docs", `{"page":"guides/assistants"}`)
+}
+
 func TestMCPContinuesLongAnswers(t *testing.T) {
 	t.Parallel()
 	o := startOrders(t)

@@ -14,6 +14,9 @@ import (
 	"github.com/firndb/firn/internal/spelling"
 )
 
+// argumentsBytesMax limits the arguments of one call, as JSON.
+const argumentsBytesMax = 16 << 20
+
 // A param is one argument that a tool takes.
 type param struct {
 	name, about string
@@ -81,6 +84,9 @@ func (t *tool) schema() map[string]any {
 func invalid(format string, args ...any) error { return firn.Errorf(firn.ErrInvalid, format, args...) }
 
 func (t *tool) parse(raw json.RawMessage) (arguments, error) {
+	if len(raw) > argumentsBytesMax {
+		return nil, firn.Errorf(firn.ErrTooLarge, "the arguments have %d bytes, and the limit is %d MiB; pass less in one call", len(raw), argumentsBytesMax>>20)
+	}
 	var given map[string]json.RawMessage
 	if len(raw) > 0 && json.Unmarshal(raw, &given) != nil {
 		return nil, invalid("the arguments are %.64s; pass a JSON object", raw)

@@ -65,7 +65,8 @@ func (s *Server) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 			return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, IsError: failed}, nil
 		})
 	}
-	err := server.Run(ctx, &sdk.IOTransport{Reader: io.NopCloser(in), Writer: unclosed{out}})
+	// The SDK's limit on a line would end the conversation, so each call has its own: argumentsBytesMax.
+	err := server.Run(ctx, &sdk.IOTransport{Reader: io.NopCloser(in), Writer: unclosed{out}, MaxLineLength: -1})
 	if err == nil || ctx.Err() != nil {
 		return nil
 	}
