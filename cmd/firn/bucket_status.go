@@ -112,7 +112,7 @@ func contentFields(b *wire.BucketStatus, now time.Time) []output.Field {
 		})
 	}
 	return []output.Field{
-		output.Time("upload", b.Upload), ageField("upload_age_seconds", b.Upload, now), output.Time("base", b.Base), output.Lines("spans", spanTexts(b.Spans), jsonline.List(spans)),
+		output.Time("upload", b.Upload), ageField("upload_age_seconds", b.Upload, now), output.Time("base", b.Base), output.Lines("spans", spanTexts(b), jsonline.List(spans)),
 		output.Number("gaps", max(0, len(b.Spans)-1)), output.Bool("stranded", b.Stranded),
 	}
 }
@@ -137,12 +137,15 @@ func secondsField(name string, d time.Duration) output.Field {
 	return output.JSON(name, fmt.Appendf(nil, "%.3f", d.Seconds()))
 }
 
-func spanTexts(spans []wire.BucketSpan) []string {
-	if len(spans) == 0 {
+func spanTexts(b *wire.BucketStatus) []string {
+	switch {
+	case len(b.Spans) == 0 && b.Checked.IsZero():
+		return []string{"what can be restored is unknown"}
+	case len(b.Spans) == 0:
 		return []string{"nothing can be restored"}
 	}
-	texts := make([]string, len(spans))
-	for i, s := range spans {
+	texts := make([]string, len(b.Spans))
+	for i, s := range b.Spans {
 		texts[i] = fmt.Sprintf("%v to %v", continuous.Point{Position: s.From, Time: s.FromTime}, continuous.Point{Position: s.To, Time: s.ToTime})
 	}
 	return texts
@@ -203,7 +206,7 @@ func surveyFields(s *session, store *continuous.Store, refusal error) (_ []outpu
 			return nil, err
 		}
 	}
-	content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded}
+	content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded, Checked: s.now()}
 	if n := len(survey.Bases); n > 0 {
 		content.Base = survey.Bases[n-1].Taken
 	}

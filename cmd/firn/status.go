@@ -103,7 +103,7 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 		fmt.Fprintln(s.print.W, "cluster id:", id)
 	}
 	if b := status.Bucket; b != nil {
-		spans := spanTexts(b.Spans)
+		spans := spanTexts(b)
 		fmt.Fprintf(s.print.W, "%s: lag %v, %s, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1], checkedText(b.Checked, s.now()))
 	}
 	if !status.LastBackup.IsZero() {
