@@ -33,6 +33,9 @@ PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; ` + wait
 // errAhead says that the file has seen commands which the engine has yet to apply again.
 var errAhead = errors.New("the file is ahead of the store")
 
+// errIncomplete says that the node has stopped before the file's first commit, so that it has no rows.
+var errIncomplete = fmt.Errorf("%w: it is incomplete", schema.ErrStale)
+
 // openFile opens the file, and creates it if there are views.
 func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 	_, err = os.Stat(filepath.Join(w.files.Dir(), schema.FileName))
@@ -104,10 +107,12 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 		format, history, head, micros = stmt.ColumnInt64(0), stmt.ColumnText(1), firn.Position(stmt.ColumnInt64(2)), stmt.ColumnInt64(3)
 	})
 	switch {
-	case errors.Is(err, sqlite3.ERROR) || err == nil && (format != definition.FileFormat || head == 0):
-		return fmt.Errorf("%w: it is incomplete, or another release has written it", schema.ErrStale)
+	case errors.Is(err, sqlite3.ERROR) || err == nil && head == 0:
+		return errIncomplete
 	case err != nil:
 		return err
+	case format != definition.FileFormat:
+		return fmt.Errorf("%w: another release has written it", schema.ErrStale)
 	case head > s.Head():
 		caughtUp := w.catchUpBriefly(ctx)
 		if now, _ := w.engine.Head(); !caughtUp || now >= head {
@@ -242,7 +247,11 @@ var (
 
 // startOver removes the file, so that all views are built again.
 func (w *Writer) startOver(reason error) error {
-	w.logger.Warn("rebuilding the views", "repair", "views", "reason", reason)
+	if errors.Is(reason, errIncomplete) {
+		w.logger.Info("building the views", "reason", reason)
+	} else {
+		w.logger.Warn("rebuilding the views", "repair", "views", "reason", reason)
+	}
 	if err := w.removeFile(); err != nil {
 		return err
 	}
