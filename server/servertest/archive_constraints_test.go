@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -109,5 +110,44 @@ func TestAppendDoesNotWaitForAFrozenBucket(t *testing.T) {
 		resume()
 		a.append(debitOf("account-old", 10))
 		testenv.Await(t, "the warning to end", func() bool { return !followerWarns() })
+	})
+}
+
+func TestAFailingUniqueIndexSaysWhy(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a, ctx := startArchived(t, 1), t.Context()
+		warning := func(db *client.Client) string {
+			warnings := succeeds(db.Status(ctx, ""))(t).Warnings
+			return strings.Join(slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "unique values") }), "\n")
+		}
+		a.append(addressOf("member-old", "ada@x"))
+		a.archive(a.pushOut())
+		a.away()
+		a.restart()
+		define(t, a.db, firn.FoldDefinition, "member", memberFold)
+		time.Sleep(time.Minute)
+
+		const cause = "the bucket is away"
+		claim := func(db server.Store) error {
+			_, err := db.Append(ctx, firn.To("member-new", firn.None, addressOf("", "bob@x").Drafts...))
+			return err
+		}
+		a.wantCold("a claim", claim)
+		if text := fmt.Sprint(a.atLeader(claim)); !strings.Contains(text, cause) || strings.Contains(text, "member-old") {
+			t.Errorf("a claim gets %s", text)
+		}
+		if text := warning(a.db); !strings.Contains(text, cause) || strings.Contains(text, "being built") {
+			t.Errorf("the status warns %q", text)
+		}
+		admin := as(t, a.Addresses, defineUser(t, a.db, "ann", firn.RoleAdmin))
+		writer := as(t, a.Addresses, defineBlindWriter(t, admin))
+		if text := warning(writer); !strings.Contains(text, "is failing") || strings.Contains(text, cause) {
+			t.Errorf("the status warns a user who may not operate: %q", text)
+		}
+
+		a.bucket.SetFault(nil)
+		testenv.Await(t, "the warning to end", func() bool { return warning(admin) == "" })
+		succeeds(admin.Append(ctx, addressOf("member-new", "bob@x")))(t)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/snapshot"
@@ -137,6 +138,10 @@ func (c *Checker) awaitIndex(r *request) *ending {
 		return &ending{err: err}
 	}
 	unavailable := firn.Errorf(firn.ErrUnavailable, "the index of the unique values of the fold %s is being built, or has fallen behind; nothing was stored, try again", w.fold)
+	if cause := c.o.Claims.Failure(&w.attempt); cause != nil {
+		unavailable = firn.Errorf(firn.ErrUnavailable, "the index of the unique values of the fold %s is failing: %v; nothing was stored, see firn status", w.fold, cause)
+		unavailable.Archive = engine.FromArchive(cause)
+	}
 	if r.isFire {
 		return &ending{err: unavailable}
 	}

@@ -33,6 +33,7 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	who, refusal := g.resolve(ctx)
 	operates := refusal == nil && who.CoversSome(firn.RightOperate, "")
 	status.Warnings = append(status.Warnings, g.s.options.Node.AccessWarnings(operates)...)
+	status.Warnings = append(status.Warnings, g.s.failingUniqueWarnings(operates)...)
 	if refusal == nil && countsSchedules(who) {
 		status.Warnings = append(status.Warnings, g.s.failedSchedulesWarnings()...)
 	}

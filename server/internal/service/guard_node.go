@@ -25,7 +25,9 @@ func (g Guard) Ready(ctx context.Context) error {
 
 // Warnings says what is wrong with this node and its store, though it may answer. It
 // needs no caller.
-func (g Guard) Warnings() []string { return g.s.options.Node.Warnings() }
+func (g Guard) Warnings() []string {
+	return append(g.s.options.Node.Warnings(), g.s.failingUniqueWarnings(false)...)
+}
 
 // Stats answers once this node has applied everything that was committed.
 func (g Guard) Stats(ctx context.Context) (wire.Stats, error) {

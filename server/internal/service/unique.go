@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -57,6 +58,23 @@ func (s *Service) UnbuiltUnique() int {
 		return r.unique.Unbuilt()
 	}
 	return 0
+}
+
+// failingUniqueWarnings names the error only to operators, like that of any task.
+func (s *Service) failingUniqueWarnings(operates bool) []string {
+	r := s.replica.Load()
+	if r == nil {
+		return nil
+	}
+	err := r.unique.Failure()
+	if err == nil {
+		return nil
+	}
+	cause := "the details need the operate permission"
+	if operates {
+		cause = strings.ReplaceAll(err.Error(), "\n", "; ")
+	}
+	return []string{"the index of unique values is failing, so appends that claim a value are unavailable while this node leads: " + cause}
 }
 
 // PurgeUnique is [unique.Index.Purge].

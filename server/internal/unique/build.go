@@ -71,6 +71,7 @@ type build struct {
 	saved    firn.Position
 	loadedAt firn.Position // no stream that begins after it was loaded ahead of its events
 	follower *engine.Follower
+	scanErr  error // of the last scan
 
 	// Guarded by Index.mu.
 	status   status
@@ -146,12 +147,13 @@ func (b *build) step(ctx context.Context) error {
 		if err := b.follow(ctx); err != nil {
 			return err
 		}
-		b.index.publish(b, status{b.progress.Salt, b.progress.Position, b.progress.Complete, nil})
+		b.index.publish(b, status{b.progress.Salt, b.progress.Position, b.progress.Complete, b.scanErr})
 	}
 	if b.progress.Complete {
 		return nil
 	}
-	return b.scan(ctx)
+	b.scanErr = b.scan(ctx)
+	return b.scanErr
 }
 
 // begin continues from the stored progress if that is from this store's events, and else starts again.

@@ -134,6 +134,19 @@ func NewClaims(x *Index) *Claims { return &Claims{index: x} }
 // IsBuilt is [Index.IsBuilt].
 func (c *Claims) IsBuilt(id BuildID) bool { return c.index.IsBuilt(id) }
 
+// Failure returns the error that keeps the index from answering an attempt, if there is one.
+func (c *Claims) Failure(a *Attempt) error {
+	x := c.index
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, claim := range a.Claims {
+		if b := x.builds[claim.Build]; b != nil && b.status.err != nil {
+			return b.status.err
+		}
+	}
+	return x.broken
+}
+
 // Reserve reserves all values of an attempt or none. It may read the disk, but waits for nothing else.
 // The error is that of the attempt's Yield.
 func (c *Claims) Reserve(a *Attempt) (Answer, error) {

@@ -1,6 +1,7 @@
 package unique
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,9 +42,10 @@ type Index struct {
 	purging sync.Mutex
 
 	mu      sync.Mutex
-	files   *files             // only the task changes it and the next two
+	files   *files             // only the task changes it and the next three
 	builds  map[BuildID]*build // never changed, only replaced
 	defined firn.Position      // of the definitions that the builds are for
+	broken  error              // why the files were discarded, until there are new ones
 	changed chan struct{}      // closed and replaced when these change, or a build's status
 }
 
@@ -75,19 +77,16 @@ func (x *Index) step(ctx context.Context) (task.Next, error) {
 	if err := x.reconcile(ctx, sources, defined); err != nil {
 		return next, x.discard(err)
 	}
-	failures := []error{x.files.flushIfDue()}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	for _, s := range sources {
-		failures = append(failures, x.builds[s.ID].failure())
-	}
-	return next.OrAfter(retryPause), errors.Join(failures...)
+	return next.OrAfter(retryPause), errors.Join(x.files.flushIfDue(), x.Failure())
 }
 
 // discard removes files that cannot be used. The next step builds them again.
 func (x *Index) discard(why error) error {
 	x.o.Logger.Warn("rebuilding the index of unique values", "repair", "unique-index", "reason", why)
-	return errors.Join(fmt.Errorf("its files are built again: %w", why), x.removeAll(0))
+	x.mu.Lock()
+	x.broken = fmt.Errorf("its files are built again: %w", why)
+	x.mu.Unlock()
+	return errors.Join(x.broken, x.removeAll(0))
 }
 
 func (x *Index) removeAll(defined firn.Position) error {
@@ -164,7 +163,9 @@ func (x *Index) close() {
 func (x *Index) replace(f *files, builds map[BuildID]*build, defined firn.Position) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.files, x.builds, x.defined = f, builds, defined
+	if x.files, x.builds, x.defined = f, builds, defined; defined > 0 {
+		x.broken = nil
+	}
 	x.signal()
 }
 
@@ -199,15 +200,27 @@ func (x *Index) behindSince(claims []Claim, wanted firn.Position) time.Time {
 }
 
 // Unbuilt returns the number of builds that have been scanning streams for longer than claims wait.
+// It leaves out those that are failing.
 func (x *Index) Unbuilt() (n int) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, b := range x.builds {
-		if !b.status.complete && time.Since(b.started) > Patience {
+		if !b.status.complete && b.status.err == nil && time.Since(b.started) > Patience {
 			n++
 		}
 	}
 	return n
+}
+
+// Failure returns the errors of the builds that are failing.
+func (x *Index) Failure() error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	failures := []error{x.broken}
+	for _, b := range slices.SortedFunc(maps.Values(x.builds), func(a, b *build) int { return cmp.Compare(a.Fold, b.Fold) }) {
+		failures = append(failures, b.failure())
+	}
+	return errors.Join(failures...)
 }
 
 // signal needs mu.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/enginetest"
@@ -165,6 +166,7 @@ func TestIndexContinuesAfterARestart(t *testing.T) {
 }
 
 func TestIndexOfOtherEventsIsBuiltAgain(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairUniqueIndex)
 	for _, members := range []int{1, 10} { // fewer events than before, and more
 		n := &node{t: t, store: enginetest.Open(t, enginetest.Options{}), disk: Disk{FS: vfs.NewMem(), Dir: "/unique"}, stop: func() {}}
 		n.term.Store(1)
@@ -182,6 +184,7 @@ func TestIndexOfOtherEventsIsBuiltAgain(t *testing.T) {
 }
 
 func TestCorruptIndexIsBuiltAgain(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairUniqueIndex)
 	n := newNode(t)
 	n.set(0, 0, 500)
 	n.start()
@@ -296,5 +299,24 @@ func TestOnlyTheFirstClaimsWaitForASlowBuild(t *testing.T) {
 	}
 	if n.index.publish(slow, status{position: 1, complete: true}); slow.wanted != 0 || n.index.Unbuilt() != 0 {
 		t.Error("a build that has caught up still counts as behind")
+	}
+}
+
+func TestFilesThatCannotBeOpenedAreAFailure(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairUniqueIndex)
+	n, fails := newNode(t), new(errorfs.Toggle)
+	fails.Injector = errorfs.ErrInjected.If(errorfs.Writes)
+	n.disk.FS = errorfs.Wrap(n.disk.FS, fails)
+	n.set(0, 0, 1)
+	fails.On()
+	n.start()
+	testenv.Await(t, "the failure", func() bool { return n.index.Failure() != nil })
+	if err := n.claims.Failure(attemptFor(1)); !errors.Is(err, errorfs.ErrInjected) {
+		t.Errorf("a claim is told %v", err)
+	}
+	fails.Off()
+	n.wantHolder(0, "member-0")
+	if err := n.index.Failure(); err != nil {
+		t.Errorf("an index that works reports %v", err)
 	}
 }
