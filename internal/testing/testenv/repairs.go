@@ -38,8 +38,8 @@ type allowance struct {
 	kind Repair
 }
 
-// AllowRepairs declares the repairs that a test provokes. It holds for the nodes that the test and its
-// subtests start.
+// AllowRepairs declares the repairs that a test is about to provoke. It holds for the nodes that the test
+// and its subtests start.
 func AllowRepairs(t testing.TB, kinds ...Repair) {
 	for _, kind := range kinds {
 		allowedRepairs.Store(allowance{t.Name(), kind}, nil)
@@ -59,39 +59,52 @@ func isAllowed(test string, kind Repair) bool {
 	}
 }
 
-// CheckRepairs fails the test if a node's log, as text or JSON, has a repair that it has not allowed.
+// isUnwanted reports whether a line of a log, as text or JSON, has a repair that a test has not allowed.
+func isUnwanted(test, line string) bool {
+	found := repairAttribute.FindStringSubmatch(line)
+	return found != nil && !isAllowed(test, Repair(found[1]))
+}
+
+const unwantedRepair = "a repair may hide a fault; if the test provokes it, call testenv.AllowRepairs first:\n%s"
+
+// CheckRepairs fails the test if the log of a node's process has a repair that it has not allowed.
 func CheckRepairs(t testing.TB, log string) {
 	t.Helper()
 	for line := range strings.Lines(log) {
-		if found := repairAttribute.FindStringSubmatch(line); found != nil && !isAllowed(t.Name(), Repair(found[1])) {
-			t.Errorf("a repair may hide a fault; if the test provokes it, call testenv.AllowRepairs:\n%s", line)
+		if isUnwanted(t.Name(), line) {
+			t.Errorf(unwantedRepair, line)
 		}
 	}
 }
 
-// NodeLogger returns the logger for a test's nodes. [CheckRepairs] reads its warnings and errors when
-// the test ends.
+// NodeLogger returns the logger for a test's nodes. It fails the test for each repair that was not
+// allowed when it happened. Call it before the nodes' cleanup is registered.
 func NodeLogger(t testing.TB) *slog.Logger {
-	log := new(repairLog)
+	log := &repairLog{test: t.Name()}
 	t.Cleanup(func() {
 		log.mu.Lock()
 		defer log.mu.Unlock()
-		CheckRepairs(t, log.text.String())
+		for _, line := range log.unwanted {
+			t.Errorf(unwantedRepair, line)
+		}
 	})
 	return slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
 
-// repairLog keeps only the lines of repairs. Each write is one line.
+// repairLog reports nothing by itself, because a node may log after its test has ended.
 type repairLog struct {
-	mu   sync.Mutex
-	text strings.Builder
+	test string
+
+	mu       sync.Mutex
+	unwanted []string
 }
 
+// Write takes one line.
 func (l *repairLog) Write(line []byte) (int, error) {
-	if !repairAttribute.Match(line) {
-		return len(line), nil
+	if isUnwanted(l.test, string(line)) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.unwanted = append(l.unwanted, string(line))
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(line)
+	return len(line), nil
 }

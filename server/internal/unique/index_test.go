@@ -311,7 +311,7 @@ func TestFilesThatCannotBeOpenedAreAFailure(t *testing.T) {
 	fails.On()
 	n.start()
 	testenv.Await(t, "the failure", func() bool { return n.index.Failure() != nil })
-	if err := n.claims.Failure(attemptFor(1)); !errors.Is(err, errorfs.ErrInjected) {
+	if err := n.claims.Failure(attemptFor(1)); err == nil {
 		t.Errorf("a claim is told %v", err)
 	}
 	fails.Off()

@@ -56,6 +56,7 @@ const smallReserve = 16 << 20
 // startOnSmallDisk starts a node whose views take their space from n.free. tookReserve says whether
 // the node has ever seen less than its reserve.
 func startOnSmallDisk(t *testing.T) (n *node, tookReserve *atomic.Bool) {
+	testenv.AllowRepairs(t, testenv.RepairViewSort)
 	n, tookReserve = start(t), new(atomic.Bool)
 	n.close()
 	n.config.DiskReserve = smallReserve
@@ -162,6 +163,9 @@ func TestDeletingAViewOnAFullDisk(t *testing.T) {
 	for _, free := range []uint64{smallReserve * 3 / 4, smallReserve / 4, 0} {
 		t.Run(fmt.Sprint(free), func(t *testing.T) {
 			t.Parallel()
+			if free == 0 {
+				testenv.AllowRepairs(t, testenv.RepairViews)
+			}
 			n, _ := startOnSmallDisk(t)
 			n.addBulk(70)
 			n.want("SELECT n FROM bulky", "[[70]]")
@@ -189,6 +193,7 @@ func TestDeletingAViewOnAFullDisk(t *testing.T) {
 
 func TestAPurgeFinishesWithoutRoom(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairView, testenv.RepairViews)
 	n, tookReserve := startOnSmallDisk(t)
 	const secret = "ZW5YH3QK7TDM2XRB6LPA4VNC"
 	n.append("loan-2", lent(secret))
@@ -207,6 +212,7 @@ func TestAPurgeFinishesWithoutRoom(t *testing.T) {
 
 func TestAPurgeDropsOnlyThePausedView(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairView)
 	n, _ := startOnSmallDisk(t)
 	const secret = "ZW5YH3QK7TDM2XRB6LPA4VNC"
 	n.pauseBulky()

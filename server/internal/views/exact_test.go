@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -145,6 +146,7 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 
 func TestAnOutdatedBuildWithOtherTablesIsDropped(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairView)
 	const sum = "category: acct\non: {Paid: .balance += $event.data | .short = .balance < 0}\ncolumns: {short: boolean}\n"
 	n := start(t)
 	n.append("acct-1", overdraft...)

@@ -3,6 +3,7 @@
 package views_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -186,16 +187,20 @@ func (n *node) refuses(sql string, kind firn.Kind, words ...string) {
 	wantError(n.t, err, kind, words...)
 }
 
-// viewFiles returns the files of the views as a crash would leave them. The log is read last, so
-// that it has whatever a checkpoint has put into the file meanwhile.
+// viewFiles returns the files of the views as a crash would leave them. It reads them again after a
+// checkpoint, which could leave a file and a log that do not match.
 func (n *node) viewFiles() map[string][]byte {
-	files := map[string][]byte{}
-	for _, name := range []string{"views.db", "views.db-wal"} {
-		if b, err := os.ReadFile(filepath.Join(n.viewsDir(), name)); err == nil {
-			files[name] = b
+	for {
+		files := map[string][]byte{}
+		for _, name := range []string{"views.db", "views.db-wal"} {
+			if b, err := os.ReadFile(filepath.Join(n.viewsDir(), name)); err == nil {
+				files[name] = b
+			}
+		}
+		if again, _ := os.ReadFile(filepath.Join(n.viewsDir(), "views.db")); bytes.Equal(again, files["views.db"]) {
+			return files
 		}
 	}
-	return files
 }
 
 // restartWith stops the node, and starts it with other files of views.

@@ -47,6 +47,7 @@ type passStop struct {
 // startSorting starts a node on which every build sorts. With little memory for merges, a build needs
 // several passes, and writes versions in the middle of each.
 func startSorting(t *testing.T, mergeBytes int) *passStopper {
+	testenv.AllowRepairs(t, testenv.RepairViewSort)
 	p := &passStopper{}
 	views.SetSorting(t, writer.Sorting{ExcessBytesMin: math.MinInt64, RunBytes: 1000, MergeBytes: mergeBytes, OnStage: p.onStage})
 	p.node = start(t)
@@ -137,6 +138,7 @@ func (p *passStopper) finish() {
 }
 
 func TestASortedPassIsInterrupted(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairView) // the purge does not wait for the paused build
 	p := startSorting(t, 1<<20)
 	p.define("view: live" + sortedRules)
 	p.define("view: sorted" + sortedRules)

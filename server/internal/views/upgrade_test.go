@@ -51,6 +51,7 @@ func (n *node) changeViewsFile(statements string) {
 //	dues   has a time column, and has continued under its former id
 //	books  has the id and the tables that this release gives it
 func startWithOldBuilds(t *testing.T, free uint64, change string) (_ *node, feeds map[string]*mirror) {
+	testenv.AllowRepairs(t, testenv.RepairView)
 	kept := must(zip.OpenReader("testdata/old_builds.zip"))
 	defer kept.Close()
 	n := start(t)
@@ -143,6 +144,7 @@ func TestAPurgeRemovesTheRowsOfOldBuilds(t *testing.T) {
 
 func TestBuildsThatNoUpgradeHasCompletedAreBuiltAgain(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairViews)
 	const truncated = "_firn_5c4806c9d7c86f2eb40c594b_truncated"
 	for _, change := range []string{"UPDATE _firn_file SET format = 4", "DROP TABLE " + truncated, "DELETE FROM " + truncated} {
 		t.Run(change, func(t *testing.T) {

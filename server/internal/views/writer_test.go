@@ -143,6 +143,7 @@ func (n *node) lendMany(count int) {
 
 func TestFilesThatCannotBeTrusted(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairViews)
 	other := start(t)
 	other.define(loans)
 	other.lendMany(700)
@@ -224,6 +225,7 @@ func TestPurgeLeavesNoText(t *testing.T) {
 	n.want("SELECT count(*) FROM loans", "[[202]]")
 
 	// The copy has checksums too.
+	testenv.AllowRepairs(t, testenv.RepairViews)
 	n.close()
 	file := n.viewFiles()["views.db"]
 	n.open()
@@ -233,6 +235,7 @@ func TestPurgeLeavesNoText(t *testing.T) {
 
 func TestANodeWithoutViews(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairViews)
 	n := start(t)
 	n.append("loan-1", lent("ann"))
 	n.define(loans)

@@ -38,7 +38,7 @@ type machine struct {
 var noMemory []byte
 
 // stackBytes is the size of SQLite's stack, which is at the start of its memory and grows down.
-const stackBytes = 64 << 10
+const stackBytes = 512 << 10
 
 var errStack = errors.New("stack overflow in SQLite")
 
@@ -48,8 +48,7 @@ func machineOf(c *sqlite3.Conn) (*machine, error) {
 		m.env = env
 		return noExtension{}
 	}
-	//lint:ignore SA1019 its successor needs Go 1.27
-	if err := sqlite3.ExtensionInit(c, load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 }); err != nil {
+	if err := c.ExtensionInit(load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 }); err != nil {
 		return nil, err
 	}
 	field := reflect.ValueOf(m.env.Module).Elem().FieldByName("memory")
