@@ -253,7 +253,7 @@ func TestOtherLimits(t *testing.T) {
 	n.refuses(`SELECT `+repeated("1", ",", 501), firn.ErrTooLarge, "500 columns")
 	n.refuses(`SELECT 1 FROM sales ORDER BY `+repeated("total", ",", 501), firn.ErrTooLarge, "500 terms")
 	n.refuses(`SELECT `+strings.Repeat("(", 3000), firn.ErrTooLarge, "2500 parentheses")
-	n.refuses(`SELECT json_set('{}', '$`+strings.Repeat(".a", 900)+`', 1)`, firn.ErrTooLarge, "64 KiB of SQLite's stack")
+	n.refuses(`SELECT json_set('{}', '$`+strings.Repeat(".a", 1500)+`', 1)`, firn.ErrInvalid, "JSON path too deep")
 	n.refuses(repeated("SELECT 1", " UNION ", 101), firn.ErrTooLarge, "100 parts")
 	n.refuses(`SELECT 1`+strings.Repeat(" ", firn.SQLBytesMax), firn.ErrTooLarge, "65536")
 	n.refuses(`SELECT 1 FROM `+repeated("events", ",", 40)+` LIMIT 1`, firn.ErrTooLarge, "more than 32 places")

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/ncruces/go-sqlite3"
@@ -42,5 +43,27 @@ func TestHaltLetsACallOutOfSQLiteEnd(t *testing.T) {
 	_, err = m.run(t.Context(), func() error { return db.Exec(`SELECT halt(zeroblob(64)), halt(zeroblob(64))`) })
 	if calls != 1 || !errors.Is(err, schema.ErrPanicked) {
 		t.Errorf("%d calls have ended, and the statement with %v; want 1, and a panic", calls, err)
+	}
+}
+
+// SQLite's own limits refuse the statements that are known to need all of its stack, so this one gets less.
+func TestStackOverflowIsRecognised(t *testing.T) {
+	db, err := sqlite3.Open(":memory:")
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, err := machineOf(db)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.discard()
+	top := m.env.X__stack_pointer()
+	if *top != stackBytes {
+		t.Errorf("the stack has %d bytes, and messages say %d", *top, stackBytes)
+	}
+	*top = 32 << 10
+	_, err = m.run(t.Context(), func() error { return db.Exec(`SELECT json_set('{}', '$` + strings.Repeat(".a", 900) + `', 1)`) })
+	if !errors.Is(err, errStack) {
+		t.Errorf("got %v", err)
 	}
 }
