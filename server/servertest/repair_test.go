@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/internal/testing/check"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -16,6 +17,7 @@ import (
 // stopped.
 func TestVerifyRepair(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairStore)
 	p := servertest.Spawn(t, 3)
 	var ledger check.Ledger
 	fill(t, p.Dial(), &ledger)
