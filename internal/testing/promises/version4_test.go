@@ -30,7 +30,7 @@ func listingVersion4(t *testing.T, db *client.Client) string {
 	for e, err := range db.Erasures(l.ctx, firn.Consistency{}) {
 		l.must(err)
 		l.line("erasure %s of stream %q, subject %q by %q, %s to %s, through %d, %d events, rules %s",
-			e.ID, e.Stream, e.Subject, e.Actor, at(e.Requested), at(e.Finished), e.Through, e.Events, e.Rules)
+			e.ID, e.Stream, e.Subject, e.Actor, at(e.Requested), at(e.Finished), e.Through, e.Events, []byte(e.Rules))
 	}
 	for s, err := range db.Snapshots(l.ctx, scavengedStream) {
 		l.must(err)
