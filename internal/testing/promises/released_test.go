@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,6 +26,9 @@ import (
 
 const released = "../../../testdata/released"
 
+// withOldViewsFile has the releases 0.3 to 0.5, whose views a node builds again.
+var withOldViewsFile = []string{"767a59a9", "30f3e266", "cafe226f"}
+
 // TestReleased opens what each release has stored: it is whole, holds what the
 // release said that it held, and takes further events.
 func TestReleased(t *testing.T) {
@@ -39,6 +43,9 @@ func TestReleased(t *testing.T) {
 		for _, how := range []string{"stopped", "killed"} {
 			t.Run(release.Name()+"/"+how, func(t *testing.T) {
 				t.Parallel()
+				if slices.Contains(withOldViewsFile, release.Name()) {
+					testenv.AllowRepairs(t, testenv.RepairViews)
+				}
 				dir := t.TempDir()
 				unpack(t, filepath.Join(kept, how+".tar.gz"), dir)
 				verify(t, dir)

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 
@@ -22,6 +23,7 @@ const rowsVersion = 4
 type Plan struct {
 	*Definition
 	ID        string // a hash of all that
+	FormerID  string // in release 0.6; it differs only for a plan with a search index
 	Shapes    Shapes
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
@@ -54,7 +56,8 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	p.fold = d.forColumns(p.fold)
 	key := d.routing()
 	p.makeExact()
-	h := sha256.New()
+	id, formerID := sha256.New(), sha256.New()
+	h := io.MultiWriter(id, formerID)
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", rowsVersion, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
 	for _, c := range d.Columns {
 		fmt.Fprintf(h, " %q %s", c.Name, c.Declared())
@@ -64,7 +67,8 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 		p.members = append(p.members, snapshot.NewMemberName(c.Name))
 	}
 	if d.Search != nil {
-		fmt.Fprintf(h, " %d %q", d.Search, WordsVersion)
+		fmt.Fprintf(id, " %d %q", d.Search, WordsVersion)
+		fmt.Fprintf(formerID, " %d %q", d.Search, formerWordsVersion)
 	}
 	if d.DatesPartials() != d.History {
 		fmt.Fprint(h, " partials")
@@ -96,7 +100,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	if slices.ContainsFunc(d.Columns, func(c Column) bool { return c.Type == firn.TimeColumn }) {
 		fmt.Fprintf(h, " times %d", timesVersion)
 	}
-	p.ID = hex.EncodeToString(h.Sum(nil)[:12])
+	p.ID, p.FormerID = hex.EncodeToString(id.Sum(nil)[:12]), hex.EncodeToString(formerID.Sum(nil)[:12])
 	return p, nil
 }
 

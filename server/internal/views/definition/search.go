@@ -11,6 +11,9 @@ import (
 // WordsVersion is part of the id of a plan with a search index. Only tests change it.
 var WordsVersion = words.Version
 
+// formerWordsVersion is that of release 0.6, whose Go had older Unicode tables.
+const formerWordsVersion = "2, 15.0.0, 15.0.0, 15.0.0"
+
 // SearchedKey is the number of _key in a list of searched columns.
 const SearchedKey = -1
 

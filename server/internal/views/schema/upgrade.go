@@ -22,7 +22,7 @@ func (c *DB) NoteNoOldBuilds() error { return c.Exec(markNoOldBuilds) }
 
 // CanContinue reports whether the layout can use the tables of the build with an id.
 func (l *Layout) CanContinue(db *DB, id string, mayBeOld bool) (can bool, err error) {
-	if mayBeOld && id != l.ID {
+	if mayBeOld && id != l.ID && id != l.FormerID {
 		return false, nil
 	}
 	const optional = `SELECT sum(name = '#ledgers') = ? AND sum(name = '#rounded') = ? AND sum(name = '#truncated') = ? FROM sqlite_schema`
