@@ -31,6 +31,7 @@ import (
 // The manual's remedy for that cause must then end all warnings.
 func TestCarelessOperator(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	seed := testenv.Seed(t)
 	for i, name := range []string{"without an archive", "with an archive"} {
 		t.Run(name, func(t *testing.T) {

@@ -44,6 +44,7 @@ var harms = map[string]func(w *world, name string){
 
 func TestAnIdleStoreNoticesAndRepairsLosses(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	for how, harm := range harms {
 		t.Run(how, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T) {
@@ -158,6 +159,7 @@ func TestALostLayerIsTroubleUntilItIsPutBack(t *testing.T) {
 
 // No listing shows this corruption.
 func TestANewBaseSharesNoCorruptFile(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		c.rounds(4)
@@ -225,6 +227,7 @@ func (b freezer) List(ctx context.Context, prefix, after string) iter.Seq2[bucke
 }
 
 func TestANewLeaderFindsObjectsThatItCannotOpen(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		c.rounds(2)
@@ -254,6 +257,7 @@ func TestANewLeaderFindsObjectsThatItCannotOpen(t *testing.T) {
 
 func TestADamagedOldBaseIsTroubleOnlyIfItDelaysTheExpiry(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	for name, hasEarlier := range map[string]bool{"the oldest": false, "a later one": true} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T) {

@@ -12,10 +12,12 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // No listing shows this corruption, and an idle store takes no daily base.
 func TestExpiryLeavesAnIntactBase(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		last := c.rounds(2)[1].Position

@@ -27,6 +27,7 @@ func (w *world) contents() map[string][]byte {
 
 // replaceContents is like mounting another share. In virtual time, no node sees it half done.
 func (w *world) replaceContents(with map[string][]byte) {
+	testenv.AllowRepairs(w.t, testenv.RepairBucket)
 	check(w.bucket.Delete(w.t.Context(), w.names("")...))
 	for name, content := range with {
 		w.overwrite(name, content)

@@ -93,6 +93,7 @@ func (c *cluster) wantDamage(atLeast firn.Position, words ...string) {
 }
 
 func TestDamagedLogIsNamed(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		whole := c.rounds(2)[1].Position
@@ -123,6 +124,7 @@ func TestDamagedLogIsNamed(t *testing.T) {
 }
 
 func TestDamagedBaseIsPassedOver(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		c.rounds(3)

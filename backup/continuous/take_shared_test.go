@@ -10,9 +10,11 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func TestSingleBackupSharesNoCorruptLayer(t *testing.T) {
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	inVirtualTime(t, func(t *testing.T) {
 		c, _ := newArchivingWorld(t).withArchive(1)
 		take := func() (m *backup.Manifest, err error) {

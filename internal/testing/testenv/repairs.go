@@ -25,7 +25,7 @@ const (
 	RepairStore       Repair = "store"        // layers, or all of it, are copied from another node
 	RepairRaftLog     Repair = "raft-log"     // its files are replaced
 	RepairIdentity    Repair = "identity"     // one of its copies is written again
-	RepairBucket      Repair = "bucket"       // objects are uploaded again, or a new base backup
+	RepairBucket      Repair = "bucket"       // a base backup replaces corrupt files, or a corrupt log
 )
 
 var (
