@@ -55,9 +55,9 @@ func TestPurgeOfALargeFile(t *testing.T) {
 	n.append("loan-1", lent("ann"))
 	n.append("loan-2", lent(secret))
 	n.want("SELECT count(*) FROM loans", "[[2]]")
-	check(n.erase(firn.EraseRequest{Stream: "loan-2", Purge: true}))
-	if names := n.filesWith(secret); names != nil {
-		t.Errorf("the secret is in %v", names)
+	erasure := must(n.dial().Erase(t.Context(), firn.EraseRequest{Stream: "loan-2", Purge: true}))
+	if names := n.filesWith(secret); names != nil || !erasure.Purged() {
+		t.Errorf("the secret is in %v, and the erasure is purged: %v", names, erasure.Purged())
 	}
 	n.close()
 	n.open()
