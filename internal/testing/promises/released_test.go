@@ -4,10 +4,10 @@ package promises
 
 import (
 	"errors"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,11 +19,15 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/restore"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
 const released = "../../../testdata/released"
+
+// withOldViewsFile has the releases 0.3 to 0.5, whose views a node builds again.
+var withOldViewsFile = []string{"767a59a9", "30f3e266", "cafe226f"}
 
 // TestReleased opens what each release has stored: it is whole, holds what the
 // release said that it held, and takes further events.
@@ -39,6 +43,9 @@ func TestReleased(t *testing.T) {
 		for _, how := range []string{"stopped", "killed"} {
 			t.Run(release.Name()+"/"+how, func(t *testing.T) {
 				t.Parallel()
+				if slices.Contains(withOldViewsFile, release.Name()) {
+					testenv.AllowRepairs(t, testenv.RepairViews)
+				}
 				dir := t.TempDir()
 				unpack(t, filepath.Join(kept, how+".tar.gz"), dir)
 				verify(t, dir)
@@ -141,7 +148,7 @@ func opens(t *testing.T, kept keptStore) {
 	place := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
 	n, err := server.Start(server.Config{
 		ID: "n1", Dir: kept.dir, Listen: place, Bootstrap: []server.Member{{ID: "n1", Peer: place.Peer}},
-		CacheBytes: 16 << 20, Scavenge: server.Scavenge{Off: true}, Logger: slog.New(slog.DiscardHandler),
+		CacheBytes: 16 << 20, Scavenge: server.Scavenge{Off: true}, Logger: testenv.NodeLogger(t),
 		Bucket:      server.Bucket{URL: kept.bucket},
 		PurgeWithin: math.MaxInt64, // a purge that is overdue would add events to the listing
 	})

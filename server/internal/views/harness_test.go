@@ -3,11 +3,11 @@
 package views_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -46,7 +46,7 @@ func start(t *testing.T) *node {
 	n := &node{t: t}
 	n.config = server.Config{
 		ID: "n1", Dir: t.TempDir(), Bootstrap: []server.Member{{ID: "n1", Peer: peer}}, CacheBytes: 16 << 20, Heartbeat: 20 * time.Millisecond,
-		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: slog.New(slog.DiscardHandler),
+		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: testenv.NodeLogger(t),
 		DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return n.free.Load(), nil },
 	}
 	n.free.Store(1 << 40)
@@ -187,16 +187,20 @@ func (n *node) refuses(sql string, kind firn.Kind, words ...string) {
 	wantError(n.t, err, kind, words...)
 }
 
-// viewFiles returns the files of the views as a crash would leave them. The log is read last, so
-// that it has whatever a checkpoint has put into the file meanwhile.
+// viewFiles returns the files of the views as a crash would leave them. It reads them again after a
+// checkpoint, which could leave a file and a log that do not match.
 func (n *node) viewFiles() map[string][]byte {
-	files := map[string][]byte{}
-	for _, name := range []string{"views.db", "views.db-wal"} {
-		if b, err := os.ReadFile(filepath.Join(n.viewsDir(), name)); err == nil {
-			files[name] = b
+	for {
+		files := map[string][]byte{}
+		for _, name := range []string{"views.db", "views.db-wal"} {
+			if b, err := os.ReadFile(filepath.Join(n.viewsDir(), name)); err == nil {
+				files[name] = b
+			}
+		}
+		if again, _ := os.ReadFile(filepath.Join(n.viewsDir(), "views.db")); bytes.Equal(again, files["views.db"]) {
+			return files
 		}
 	}
-	return files
 }
 
 // restartWith stops the node, and starts it with other files of views.
