@@ -78,8 +78,11 @@ func (o *operator) backUpCopy() {
 	for range o.random.IntN(4) {
 		o.appendStream(copied)
 	}
-	o.backUp(copied)
+	ofCopy, _ := o.backUp(copied)
 	o.wantWholeFrom(restore.Source{Dir: o.directory}, m.Name)
+	if ofCopy.Position > m.Position { // as the guide says, because a restore takes the furthest
+		check(os.Remove(filepath.Join(o.directory, "backups", ofCopy.Name)))
+	}
 }
 
 func (o *operator) backUpRestored() {
