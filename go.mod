@@ -21,7 +21,7 @@ require (
 	github.com/golang/snappy v1.0.0
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.8.0
-	github.com/itchyny/gojq v0.12.22
+	github.com/itchyny/gojq v0.12.20 // newer ones change stored results; see docs/internals/decisions/jq.md
 	github.com/itchyny/timefmt-go v0.1.9
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/johannesboyne/gofakes3 v1.4.0

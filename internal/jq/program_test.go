@@ -51,6 +51,8 @@ func TestRun(t *testing.T) {
 		{`.total = ($event.data.item.price | tonumber)`, `{}`, `{"total":100.10}`},
 		{`del(.a, .b[0], .b[0:2])`, `{"a":1,"b":[1,2,3]}`, `{"b":[3]}`},
 		{`nan`, `1`, `null`},
+		{`.stock[.sku]? // 0`, `{"stock":{"a":3},"sku":"a"}`, `0`}, // 3 in gojq 0.12.22, which would change stored states
+		{`.sku as $sku | .stock[$sku]?`, `{"stock":{"a":3},"sku":"a"}`, `3`},
 		{`$event.time | fromdate`, `1`, `1772375527.652115`},
 	} {
 		got, err := run(t, c.expression, c.input, `{"time":"2026-03-01T14:32:07.652115Z","data":{"item":{"price":100.10}}}`)
