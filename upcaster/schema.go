@@ -165,12 +165,17 @@ func (noLoader) Load(url string) (any, error) {
 	return nil, errors.New("external references are not supported; copy the referenced schema into $defs")
 }
 
+var errPatternsTooLarge = errors.New("the regular expressions of the schema are too large together")
+
 // patternCompiler compiles the regular expressions of one schema.
 type patternCompiler struct{ size int }
 
 func (p *patternCompiler) compile(pattern string) (jsonschema.Regexp, error) {
 	if len(pattern) > schemaPatternBytes {
 		return nil, fmt.Errorf("the regular expression is %d bytes; the limit is %d", len(pattern), schemaPatternBytes)
+	}
+	if p.size > schemaPatternSizeMax { // the library continues after an error
+		return nil, errPatternsTooLarge
 	}
 	parsed, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {
@@ -181,7 +186,7 @@ func (p *patternCompiler) compile(pattern string) (jsonschema.Regexp, error) {
 		return nil, err
 	}
 	if p.size += len(program.Inst); p.size > schemaPatternSizeMax {
-		return nil, errors.New("the regular expressions of the schema are too large together")
+		return nil, errPatternsTooLarge
 	}
 	return regexp.Compile(pattern)
 }

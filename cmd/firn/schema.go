@@ -86,7 +86,7 @@ func (o *schemaTarget) check() error {
 }
 
 func (o *schemaTarget) compile(text []byte) (*upcaster.Schema, error) {
-	schema, err := upcaster.NewSchema(text)
+	schema, err := deploy.CompileSchema(text)
 	if err != nil {
 		return nil, err
 	}

@@ -81,7 +81,7 @@ func (i *Item) parseSchema(d *Document) {
 	if !ok {
 		return
 	}
-	compiled, err := upcaster.NewSchema(schema)
+	compiled, err := CompileSchema(schema)
 	if err == nil {
 		err = compiled.CheckUndeclared(i.target.typ, i.target.version)
 	}
@@ -96,13 +96,21 @@ func (i *Item) setSchema(schema []byte) {
 	i.Text = indented(i.source)
 }
 
+// CompileSchema compiles a JSON Schema that is not stored yet, and so must be within all limits.
+func CompileSchema(text []byte) (*upcaster.Schema, error) {
+	if err := upcaster.CheckSchemaCost(text); err != nil {
+		return nil, err
+	}
+	return upcaster.NewSchema(text)
+}
+
 // CheckStateSchema returns an error if a fold declares its state with an invalid JSON Schema.
 func CheckStateSchema(fold *snapshot.Declared) error {
 	schema := fold.StateSchema()
 	if schema == nil {
 		return nil
 	}
-	if _, err := upcaster.NewSchema(schema); err != nil {
+	if _, err := CompileSchema(schema); err != nil {
 		return firn.Errorf(firn.ErrInvalid, "state must be a JSON Schema, as in {type: object, properties: {…}}; %s", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	return nil

@@ -5,28 +5,31 @@ import (
 	"slices"
 )
 
-// intersectionsMax bounds the work for one schema, which allOf within anyOf can make exponential.
-const intersectionsMax = 100_000
-
-// Intersect returns the type of the values that both types have.
-func Intersect(a, b *Type) *Type { return new(reducer).intersect(a, b) }
+// Intersect returns the type of the values that both types have, or Unknown if that takes too many steps.
+func Intersect(a, b *Type) *Type {
+	r := &reducer{stepsLeft: stepsMax}
+	return r.result(r.intersect(a, b))
+}
 
 func (r *reducer) intersect(a, b *Type) *Type {
-	switch r.intersections++; {
+	switch {
+	case !r.spend(1):
+		return Of(Unknown)
 	case a.Kind == Unknown:
 		return b
 	case b.Kind == Unknown || a == b:
 		return a
-	case r.intersections > intersectionsMax:
-		return Of(Unknown)
 	case a.Kind == Union || b.Kind == Union:
+		if !r.spend(len(a.Alternatives()) * len(b.Alternatives())) {
+			return Of(Unknown)
+		}
 		var options []*Type
 		for _, x := range a.Alternatives() {
 			for _, y := range b.Alternatives() {
 				options = append(options, r.intersect(x, y))
 			}
 		}
-		return UnionOf(options...)
+		return r.union(options...)
 	case a.Kind != b.Kind && (!a.isNumeric() || !b.isNumeric()):
 		return Of(Never)
 	}
@@ -37,31 +40,55 @@ func (r *reducer) intersect(a, b *Type) *Type {
 	case Object:
 		return r.intersectFields(t, a, b)
 	case String:
-		return intersectValues(t, a.Values, b.Values)
+		return r.intersectValues(t, a.Values, b.Values)
 	default:
 	}
 	return t
 }
 
-func intersectValues(t *Type, a, b []string) *Type {
-	if a == nil || b == nil {
-		t.Values = slices.Concat(a, b)
+func (r *reducer) intersectValues(t *Type, a, b []string) *Type {
+	if a == nil {
+		a, b = b, a
+	}
+	if t.Values = a; b == nil {
 		return t
 	}
-	if t.Values = slices.DeleteFunc(slices.Clone(a), func(v string) bool { return !slices.Contains(b, v) }); len(t.Values) == 0 {
+	if !r.spendOn(a...) || !r.spendOn(b...) {
+		return Of(Unknown)
+	}
+	inB := setOf(b)
+	if t.Values = slices.DeleteFunc(slices.Clone(a), func(v string) bool { return !inB[v] }); len(t.Values) == 0 {
 		return Of(Never)
 	}
 	return t
 }
 
+func setOf(names []string) map[string]bool {
+	set := make(map[string]bool, len(names))
+	for _, name := range names {
+		set[name] = true
+	}
+	return set
+}
+
 func (r *reducer) intersectFields(t, a, b *Type) *Type {
 	t.Others = r.intersect(a.Others, b.Others)
-	for _, declared := range slices.Concat(a.Fields, b.Fields) {
-		if t.Field(declared.Name) != nil {
-			continue
+	var names []string
+	pairs := map[string]*[2]Field{}
+	for side, object := range []*Type{a, b} {
+		for _, f := range object.Fields {
+			if !r.spendOn(f.Name) {
+				return Of(Unknown)
+			}
+			if pairs[f.Name] == nil {
+				names, pairs[f.Name] = append(names, f.Name), &[2]Field{{Type: a.Others}, {Type: b.Others}}
+			}
+			pairs[f.Name][side] = f
 		}
-		x, y := a.fieldOrOther(declared.Name), b.fieldOrOther(declared.Name)
-		f := Field{Name: declared.Name, Description: cmp.Or(x.Description, y.Description), Type: r.intersect(x.Type, y.Type), Required: x.Required || y.Required}
+	}
+	for _, name := range names {
+		x, y := pairs[name][0], pairs[name][1]
+		f := Field{Name: name, Description: cmp.Or(x.Description, y.Description), Type: r.intersect(x.Type, y.Type), Required: x.Required || y.Required}
 		if f.Type.Kind == Never && f.Required {
 			return Of(Never)
 		}
@@ -70,11 +97,4 @@ func (r *reducer) intersectFields(t, a, b *Type) *Type {
 		}
 	}
 	return t
-}
-
-func (t *Type) fieldOrOther(name string) Field {
-	if f := t.Field(name); f != nil {
-		return *f
-	}
-	return Field{Name: name, Type: t.Others}
 }

@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,12 +16,16 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/upcaster"
 )
 
-// Parse returns the type of a JSON Schema. It loads nothing. For a schema from a user, call
-// upcaster.NewSchema first, which has the limits and the messages.
+// Parse returns the type of a JSON Schema. It loads nothing. The type is Unknown if it takes too many
+// steps. For a schema from a user, call upcaster.NewSchema first, which has better messages.
 func Parse(text []byte) (*Type, error) {
 	const name = "firn:schema"
+	if err := upcaster.CheckSchemaCost(text); err != nil {
+		return nil, err
+	}
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
@@ -28,6 +33,7 @@ func Parse(text []byte) (*Type, error) {
 	c := jsonschema.NewCompiler()
 	c.DefaultDraft(jsonschema.Draft2020)
 	c.UseLoader(jsonschema.SchemeURLLoader{})
+	c.UseRegexpEngine(func(string) (jsonschema.Regexp, error) { return new(regexp.Regexp), nil }) // no pattern is run
 	if err := c.AddResource(name, document); err != nil {
 		return nil, err
 	}
@@ -39,9 +45,9 @@ func Parse(text []byte) (*Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reducer{order: map[string]int{}, formats: map[string]string{}, targets: map[*jsonschema.Schema]*Type{schema: Of(Unknown)}}
+	r := &reducer{order: map[string]int{}, formats: map[string]string{}, targets: map[*jsonschema.Schema]*Type{schema: Of(Unknown)}, stepsLeft: stepsMax}
 	r.index(&root, "")
-	return r.reduce(schema), nil
+	return r.result(r.reduce(schema)), nil
 }
 
 // reducer makes the types of one schema.
@@ -50,8 +56,8 @@ type reducer struct {
 	order   map[string]int
 	formats map[string]string
 
-	targets       map[*jsonschema.Schema]*Type // of references; Unknown while one is being reduced
-	intersections int
+	targets   map[*jsonschema.Schema]*Type // of references; Unknown while one is being reduced
+	stepsLeft int
 }
 
 func (r *reducer) index(v *rawjson.Value, pointer string) {
@@ -59,7 +65,9 @@ func (r *reducer) index(v *rawjson.Value, pointer string) {
 	switch v.Kind() {
 	case rawjson.Array:
 		for i := range v.Len() {
-			r.index(v.Item(i), pointer+"/"+strconv.Itoa(i))
+			if item := v.Item(i); item.Kind() == rawjson.Object || item.Kind() == rawjson.Array {
+				r.index(item, pointer+"/"+strconv.Itoa(i))
+			}
 		}
 	case rawjson.Object:
 		for name, field := range v.Members() {
@@ -80,7 +88,9 @@ func pointerOf(s *jsonschema.Schema) string {
 
 func (r *reducer) reduce(s *jsonschema.Schema) *Type {
 	switch {
-	case s == nil || s.Bool != nil && *s.Bool:
+	case s == nil || !r.spend(1):
+		return Of(Unknown)
+	case s.Bool != nil && *s.Bool:
 		return Of(Unknown)
 	case s.Bool != nil:
 		return Of(Never)
@@ -94,11 +104,11 @@ func (r *reducer) reduce(s *jsonschema.Schema) *Type {
 	}
 	for _, choices := range [][]*jsonschema.Schema{s.AnyOf, s.OneOf} {
 		if len(choices) > 0 {
-			t = r.intersect(t, UnionOf(r.reduceAll(choices)...))
+			t = r.intersect(t, r.union(r.reduceAll(choices)...))
 		}
 	}
 	if s.UnevaluatedProperties != nil && s.UnevaluatedProperties.Bool != nil && !*s.UnevaluatedProperties.Bool {
-		t = closed(t, s)
+		t = r.closed(t, s)
 	}
 	return t
 }
@@ -111,14 +121,14 @@ func (r *reducer) reduceAll(schemas []*jsonschema.Schema) (types []*Type) {
 }
 
 // closed applies unevaluatedProperties: false, where it is certain which fields are evaluated.
-func closed(t *Type, s *jsonschema.Schema) *Type {
-	if t.Kind != Object || t.Others.Kind != Unknown || mayEvaluateOthers(s, map[*jsonschema.Schema]bool{}) {
+func (r *reducer) closed(t *Type, s *jsonschema.Schema) *Type {
+	if t.Kind != Object || t.Others.Kind != Unknown || r.mayEvaluateOthers(s, map[*jsonschema.Schema]bool{}) {
 		return t
 	}
 	return &Type{Kind: Object, Description: t.Description, Fields: t.Fields, Others: Of(Never)}
 }
 
-func mayEvaluateOthers(s *jsonschema.Schema, seen map[*jsonschema.Schema]bool) bool {
+func (r *reducer) mayEvaluateOthers(s *jsonschema.Schema, seen map[*jsonschema.Schema]bool) bool {
 	if s == nil || seen[s] {
 		return false
 	}
@@ -126,8 +136,8 @@ func mayEvaluateOthers(s *jsonschema.Schema, seen map[*jsonschema.Schema]bool) b
 	seen[s] = true
 	hasConditions := s.If != nil || len(s.AnyOf)+len(s.OneOf)+len(s.DependentSchemas)+len(s.Dependencies) > 0
 	allowsOthers := s.AdditionalProperties != nil || len(s.PatternProperties) > 0 || isPart && s.UnevaluatedProperties != nil
-	return hasConditions || allowsOthers ||
-		slices.ContainsFunc(append(slices.Clip(s.AllOf), s.Ref), func(part *jsonschema.Schema) bool { return mayEvaluateOthers(part, seen) })
+	return hasConditions || !r.spend(1+len(s.AllOf)) || allowsOthers ||
+		slices.ContainsFunc(append(slices.Clip(s.AllOf), s.Ref), func(part *jsonschema.Schema) bool { return r.mayEvaluateOthers(part, seen) })
 }
 
 func (r *reducer) target(s *jsonschema.Schema) *Type {
@@ -157,17 +167,17 @@ func (r *reducer) own(s *jsonschema.Schema) *Type {
 	}
 	t := Of(Unknown)
 	if options != nil {
-		t = UnionOf(options...)
+		t = r.union(options...)
 	}
 	if s.Const != nil {
 		t = r.intersect(t, ofValue(*s.Const))
 	}
-	if s.Enum != nil {
+	if s.Enum != nil && r.spend(len(s.Enum.Values)) {
 		values := make([]*Type, len(s.Enum.Values))
 		for i, value := range s.Enum.Values {
 			values[i] = ofValue(value)
 		}
-		t = r.intersect(t, UnionOf(values...))
+		t = r.intersect(t, r.union(values...))
 	}
 	return t
 }
@@ -217,28 +227,33 @@ func (r *reducer) others(s *jsonschema.Schema) *Type {
 			others = Of(Never)
 		}
 	}
-	return UnionOf(append(r.reduceAll(slices.SortedFunc(maps.Values(s.PatternProperties), r.inOrder)), others)...)
+	return r.union(append(r.reduceAll(slices.SortedFunc(maps.Values(s.PatternProperties), r.inOrder)), others)...)
 }
 
 func (r *reducer) fields(s *jsonschema.Schema) (all []Field) {
+	if !r.spendOn(s.Required...) {
+		return nil
+	}
+	required, added := setOf(s.Required), map[string]bool{}
 	for _, name := range r.propertiesOf(s) {
 		property := s.Properties[name]
 		if t := r.reduce(property); t.Kind != Never {
-			all = append(all, Field{Name: name, Description: property.Description, Type: t, Required: slices.Contains(s.Required, name)})
+			all = append(all, Field{Name: name, Description: property.Description, Type: t, Required: required[name]})
 		}
 	}
 	// A schema also names a field by requiring it, or under a condition.
 	named := slices.Concat(s.Required, r.propertiesOf(s.If), r.propertiesOf(s.Then), r.propertiesOf(s.Else))
 	for _, name := range named {
-		if s.Properties[name] == nil && s.AdditionalProperties != false && !slices.ContainsFunc(all, func(f Field) bool { return f.Name == name }) {
-			all = append(all, Field{Name: name, Type: Of(Unknown), Required: slices.Contains(s.Required, name)})
+		if s.Properties[name] == nil && s.AdditionalProperties != false && !added[name] {
+			added[name] = true
+			all = append(all, Field{Name: name, Type: Of(Unknown), Required: required[name]})
 		}
 	}
 	return all
 }
 
 func (r *reducer) propertiesOf(s *jsonschema.Schema) []string {
-	if s == nil {
+	if s == nil || !r.spend(len(s.Properties)) {
 		return nil
 	}
 	return slices.SortedFunc(maps.Keys(s.Properties), func(a, b string) int {

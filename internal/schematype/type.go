@@ -4,7 +4,10 @@
 // conditions. One exception follows common use: a schema with properties and no type is an object.
 package schematype
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // Kind is the JSON type of the values.
 type Kind int
@@ -80,15 +83,33 @@ func (t *Type) Alternatives() []*Type {
 }
 
 // UnionOf returns the type of the values that any of some types has.
-func UnionOf(types ...*Type) *Type {
-	var options []*Type
+func UnionOf(types ...*Type) *Type { return (&reducer{stepsLeft: math.MaxInt}).union(types...) }
+
+// union keeps one option for all numbers, and one for all strings.
+func (r *reducer) union(types ...*Type) *Type {
+	var groups [][]*Type // each becomes an option
+	groupOf, seen := map[Kind]int{}, map[*Type]bool{}
 	for _, t := range types {
 		for _, option := range t.Alternatives() {
-			if option.Kind == Unknown {
-				return Of(Unknown)
+			kind := option.Kind
+			if kind == Integer {
+				kind = Number
 			}
-			options = withOption(options, option)
+			switch i, exists := groupOf[kind]; {
+			case kind == Unknown || !r.spend(1):
+				return Of(Unknown)
+			case seen[option]:
+			case exists && kind != Array && kind != Object:
+				groups[i] = append(groups[i], option)
+			default:
+				groupOf[kind], groups = len(groups), append(groups, []*Type{option})
+			}
+			seen[option] = true
 		}
+	}
+	var options []*Type
+	for _, group := range groups {
+		options = append(options, r.merge(group))
 	}
 	switch len(options) {
 	case 0:
@@ -99,25 +120,26 @@ func UnionOf(types ...*Type) *Type {
 	return &Type{Kind: Union, Options: options}
 }
 
-// withOption keeps one option for all numbers, and one for all strings.
-func withOption(options []*Type, t *Type) []*Type {
-	for i, other := range options {
-		switch {
-		case other == t:
-			return options
-		case other.isNumeric() && t.isNumeric():
-			options[i] = Of(max(other.Kind, t.Kind))
-			return options
-		case other.Kind == t.Kind && t.Kind != Array && t.Kind != Object:
-			options[i] = Of(t.Kind)
-			if other.Values != nil && t.Values != nil {
-				added := slices.DeleteFunc(slices.Clone(t.Values), func(v string) bool { return slices.Contains(other.Values, v) })
-				options[i].Values = slices.Concat(other.Values, added)
+// merge takes types of one scalar kind, or numeric ones.
+func (r *reducer) merge(group []*Type) *Type {
+	if len(group) == 1 {
+		return group[0]
+	}
+	merged, seen := Of(slices.MaxFunc(group, func(a, b *Type) int { return int(a.Kind - b.Kind) }).Kind), map[string]bool{}
+	for _, t := range group {
+		if t.Values == nil {
+			return Of(merged.Kind)
+		}
+		for _, value := range t.Values {
+			if !r.spendOn(value) {
+				return Of(Unknown)
 			}
-			return options
+			if !seen[value] {
+				seen[value], merged.Values = true, append(merged.Values, value)
+			}
 		}
 	}
-	return append(options, t)
+	return merged
 }
 
 func (t *Type) isNumeric() bool { return t.Kind == Integer || t.Kind == Number }

@@ -7,32 +7,31 @@ import (
 )
 
 // Nearest returns the one among some names that was most likely meant by another, or "".
-func Nearest(name string, names []string) (best string) {
-	least := farApart
-	for _, other := range names {
-		if d := distance(name, other); other != name && (d < least || d == least && best != "" && other < best) {
-			best, least = other, d
-		}
-	}
-	return best
+func Nearest(name string, names []string) string {
+	return nearest(name, names, func(_, _, _ int) bool { return true })
 }
 
 // Mistyped is like [Nearest], but stricter. It is for fields and values, of which many are optional and
 // short: USD is no slip for UAH, and id none for order_id.
 func Mistyped(name string, names []string) string {
 	const codeMax, longName = 3, 8
-	letters := len(lettersOf(name))
-	return Nearest(name, slices.DeleteFunc(slices.Clone(names), func(other string) bool {
-		switch distance(name, other) {
-		case 0:
-			return false
-		case 1:
-			return max(letters, len(lettersOf(other))) <= codeMax
-		case 2:
-			return letters < longName
+	return nearest(name, names, func(distance, letters, otherLetters int) bool {
+		return distance == 0 || distance == 1 && max(letters, otherLetters) > codeMax || distance == 2 && letters >= longName
+	})
+}
+
+// nearest takes time in proportion to the length of all names.
+func nearest(name string, names []string, accepts func(distance, letters, otherLetters int) bool) (best string) {
+	least, letters := farApart, appendLetters(nil, name)
+	var otherLetters []rune
+	for _, other := range names {
+		otherLetters = appendLetters(otherLetters[:0], other)
+		d := distance(name, other, letters, otherLetters)
+		if isBetter := d < least || d == least && best != "" && other < best; isBetter && other != name && accepts(d, len(letters), len(otherLetters)) {
+			best, least = other, d
 		}
-		return true
-	}))
+	}
+	return best
 }
 
 const (
@@ -40,9 +39,8 @@ const (
 	farApart = 4
 )
 
-// distance counts the typing errors between two names. Case and punctuation are none.
-func distance(x, y string) int {
-	a, b := lettersOf(x), lettersOf(y)
+// distance counts the typing errors between two names with the letters a and b. Case and punctuation are none.
+func distance(x, y string, a, b []rune) int {
 	if len(a) > len(b) {
 		a, b, x, y = b, a, y, x
 	}
@@ -51,28 +49,30 @@ func distance(x, y string) int {
 	if len(b) >= longName {
 		most = 2
 	}
+	d := farApart
 	switch {
 	case len(a) == 0:
-		return farApart
 	case slices.Equal(a, b):
 		return 0
-	case len(b) < 3 || slices.ContainsFunc(b, unicode.IsDigit) && withoutNumbers(a) == withoutNumbers(b): // x and y, line1 and line2, or Paid and PaidV2
-		return farApart
+	case len(b) < 3: // x and y
 	case len(b)-len(a) > 1 && slices.Equal(a, b[len(b)-len(a):]):
 		if beginsWord(y, len(b)-len(a)) { // not in Locked and Unlocked
-			return lastWord
+			d = lastWord
 		}
 	case len(b)-len(a) <= most:
-		if d := Edits(string(a), string(b)); d <= most && !differInAWord(x, y) {
-			return d
+		if edits := editsUpTo(most, a, b); edits <= most && !differInAWord(x, y) {
+			d = edits
 		}
 	}
-	return farApart
+	if d < farApart && slices.ContainsFunc(b, unicode.IsDigit) && withoutNumbers(a) == withoutNumbers(b) { // line1 and line2, or Paid and PaidV2
+		return farApart
+	}
+	return d
 }
 
 func isLetterOrDigit(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 
-func lettersOf(name string) (letters []rune) {
+func appendLetters(letters []rune, name string) []rune {
 	for _, r := range name {
 		if isLetterOrDigit(r) {
 			letters = append(letters, unicode.ToLower(r))
@@ -99,26 +99,22 @@ func beginsWord(name string, letters int) bool {
 	return false
 }
 
-// Edits returns the least number of letters to insert, delete, replace or swap.
-func Edits(x, y string) int {
-	a, b := []rune(x), []rune(y)
-	twoAbove, above, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
+// Edits returns the least number of letters to insert, delete, replace or swap, or most+1 if that is more.
+func Edits(most int, x, y string) int { return editsUpTo(most, []rune(x), []rune(y)) }
+
+func editsUpTo(most int, a, b []rune) int {
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
+		a, b = a[1:], b[1:]
 	}
-	for i := range a {
-		twoAbove, above, row = above, row, twoAbove
-		row[0] = i + 1
-		for j := range b {
-			replace := above[j]
-			if a[i] != b[j] {
-				replace++
-			}
-			row[j+1] = min(above[j+1]+1, row[j]+1, replace)
-			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
-				row[j+1] = min(row[j+1], twoAbove[j-1]+1)
-			}
-		}
+	if len(a) == 0 || len(b) == 0 {
+		return min(len(a)+len(b), most+1)
 	}
-	return row[len(b)]
+	if most == 0 {
+		return 1
+	}
+	rest := min(editsUpTo(most-1, a[1:], b[1:]), editsUpTo(most-1, a[1:], b), editsUpTo(most-1, a, b[1:]))
+	if len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0] {
+		rest = min(rest, editsUpTo(most-1, a[2:], b[2:]))
+	}
+	return 1 + rest
 }

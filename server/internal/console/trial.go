@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/upcaster"
 )
@@ -110,7 +111,7 @@ func trySchema(v *visit, source string) (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
-	schema, err := upcaster.NewSchema(s.Schema)
+	schema, err := deploy.CompileSchema(s.Schema)
 	if err != nil {
 		return nil, err
 	}

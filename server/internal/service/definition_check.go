@@ -44,7 +44,7 @@ func checkSchema(text []byte) error {
 	if err != nil {
 		return err
 	}
-	schema, err := upcaster.NewSchema(text)
+	schema, err := deploy.CompileSchema(text)
 	if err != nil {
 		return err
 	}

@@ -95,7 +95,7 @@ func NearestFlag(flags *pflag.FlagSet, name string) string {
 		distance = 2
 	}
 	flags.VisitAll(func(f *pflag.Flag) {
-		if d := spelling.Edits(name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
+		if d := spelling.Edits(distance, name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
 			best, distance = f.Name, min(d, distance)
 		}
 		addsWords := strings.HasPrefix(name, f.Name+"-") || strings.HasSuffix(name, "-"+f.Name)

@@ -8,15 +8,16 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/upcaster"
 )
 
 const failuresMax = 100
 
-// checking has an element while a dry run is at work. One at a time in a process, with one
-// worker, leaves the other cores to the store.
-var checking = make(chan struct{}, 1)
+// checking admits one dry run in a process, and a second one of another user. Each has one
+// worker, which leaves the other cores to the store.
+var checking = fair.NewSemaphore(1, 1)
 
 // beginCheck waits for its turn, and returns the options of the dry run.
 func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), err error) {
@@ -24,16 +25,15 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 	if err != nil {
 		return o, nil, err
 	}
-	select {
-	case checking <- struct{}{}:
-		o = dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax, ParseView: service.ParseView}
-		o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
-			return c.Guard.Definitions(ctx, class, firn.Point{}, firn.Consistency{})
-		}
-		return o, func() { <-checking }, nil
-	case <-ctx.Done():
+	place, err := checking.Acquire(ctx, fair.Of(ctx))
+	if err != nil {
 		return o, nil, firn.Errorf(firn.ErrBusy, "this node is busy with another dry run; try again later, or use another node")
 	}
+	o = dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax, ParseView: service.ParseView}
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		return c.Guard.Definitions(ctx, class, firn.Point{}, firn.Consistency{})
+	}
+	return o, place.Release, nil
 }
 
 func failureAt(e *firn.Event, reason string) jsonapi.CheckFailure {

@@ -1,0 +1,44 @@
+package schematype
+
+import "slices"
+
+// stepsMax bounds the work for one schema, which allOf within anyOf can make exponential. A step is an
+// option, a field or a value that is combined, and allocates a few hundred bytes at most.
+const stepsMax = 300_000
+
+// spend reports whether the work may continue.
+func (r *reducer) spend(steps int) bool {
+	r.stepsLeft -= steps
+	return r.stepsLeft >= 0
+}
+
+func (r *reducer) spendOn(texts ...string) bool {
+	return !slices.ContainsFunc(texts, func(text string) bool { return !r.spend(1 + len(text)/64) })
+}
+
+// result gives up the whole type if the steps have run out. A part of it would lack fields that the
+// schema declares.
+func (r *reducer) result(t *Type) *Type {
+	if r.visit(t, map[*Type]bool{}); r.stepsLeft < 0 {
+		return Of(Unknown)
+	}
+	return t
+}
+
+// visit pays for the text of a type, which repeats each shared part that has no name.
+func (r *reducer) visit(t *Type, named map[*Type]bool) {
+	if t == nil || !r.spend(1) || named[t] {
+		return
+	}
+	if t.Name != "" {
+		named[t] = true
+	}
+	r.visit(t.Items, named)
+	r.visit(t.Others, named)
+	for _, option := range t.Options {
+		r.visit(option, named)
+	}
+	for _, f := range t.Fields {
+		r.visit(f.Type, named)
+	}
+}
