@@ -36,8 +36,6 @@ func CheckSchemaCost(text []byte) error {
 		return firn.Errorf(firn.ErrTooLarge, "the schema "+format, args...)
 	}
 	switch {
-	case c.extendsMetaschema:
-		return firn.Errorf(firn.ErrInvalid, `the schema: "$dynamicAnchor": "meta" is not supported; use $anchor`)
 	case c.subschemas > subschemasMax:
 		return tooLarge("has %d objects and booleans; the limit is %d. Use $ref for repeated parts, and enum for constants", c.subschemas, subschemasMax)
 	case c.pathBytes > schemaPathBytesMax:
@@ -54,8 +52,8 @@ func CheckSchemaCost(text []byte) error {
 type schemaCost struct {
 	subschemas, pathBytes, searches, patternWork int
 
-	targets                       map[string]bool // of references
-	isOldDraft, extendsMetaschema bool
+	targets    map[string]bool // of references
+	isOldDraft bool
 }
 
 var plainTarget = regexp.MustCompile(`^#(/(\$defs|definitions)/)?[^/]*$`)
@@ -97,8 +95,8 @@ func (c *schemaCost) addText(key, text string) {
 		c.targets[text] = true
 	case "$schema":
 		c.isOldDraft = c.isOldDraft || strings.Contains(text, "draft-0")
-	case "$dynamicAnchor": // through which a metaschema would reach subschemas that count no visits
-		c.extendsMetaschema = c.extendsMetaschema || text == "meta"
+	case "$dynamicAnchor":
+		c.searches++
 	}
 }
 

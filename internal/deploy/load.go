@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"regexp"
@@ -40,12 +41,20 @@ const (
 
 // Load reads files. The error is an ErrInvalid that names each fault with its file and line.
 func Load(files []File, parsers Parsers) (*Set, error) {
+	return LoadContext(context.Background(), files, parsers)
+}
+
+// LoadContext is like [Load], but ends with a context.
+func LoadContext(ctx context.Context, files []File, parsers Parsers) (*Set, error) {
 	s := &Set{parsers: parsers}
 	var faults []error
 	for i := range files {
 		documents, err := files[i].documents()
 		faults = append(faults, err)
 		for _, d := range documents {
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
 			faults = append(faults, s.add(d))
 		}
 	}
@@ -166,6 +175,9 @@ func (s *Set) parse(item *Item, d *Document) error {
 
 // checkText checks a fold, an upcaster or a view by itself. The item keeps the first two as they are parsed.
 func (s *Set) checkText(item *Item) (err error) {
+	if err := CheckCost(item.source); err != nil {
+		return err
+	}
 	switch item.Kind {
 	case Fold:
 		if item.fold, err = snapshot.Parse(item.source, firn.DecimalNumbers); err != nil {

@@ -45,7 +45,7 @@ func (p *Program) Result() *Mention {
 
 func (p *Program) mentions() (_ []Mention, result *origin) {
 	query, _ := gojq.Parse(p.text) // it was compiled; p.query is rewritten
-	s := operandSearch{found: map[place]*site{}, written: map[string]bool{}, mentions: &mentions{}}
+	s := operandSearch{originWork: workFor(p.text), found: map[place]*site{}, written: map[string]bool{}, mentions: &mentions{}}
 	var bound *binding
 	for _, name := range p.variables {
 		bound = &binding{outer: bound, name: name, value: &origin{paths: []fieldPath{{variable: name, text: name}}}}

@@ -108,6 +108,11 @@ const (
 	textsPerStep  = 8 // that are copied
 )
 
+// workFor allows a short expression less, so that the work for a definition follows its size.
+func workFor(text string) originWork {
+	return originWork{spent: max(0, originWorkMax-2000-32*len(text))}
+}
+
 func (w *originWork) exhausted() bool {
 	w.spent++
 	return w.spent > originWorkMax
@@ -146,7 +151,7 @@ func (w *originWork) part(o *origin, s pathStep) *origin {
 	}
 	part := &origin{}
 	for i := 0; i < len(o.paths) && !w.exhausted(); i++ {
-		w.spent += len(o.paths[i].steps)
+		w.spent += len(o.paths[i].steps) + (len(o.paths[i].text)+len(s.name))/32
 		part.paths = append(part.paths, o.paths[i].then(s))
 	}
 	if s.kind == fieldStep {

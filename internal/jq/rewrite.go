@@ -35,6 +35,8 @@ type rewriter struct {
 	uses        map[string]bool // names of variables, and of functions with __, by name/arity
 	parts       int             // of the function being rewritten, without those within it
 	depth       int
+	chain       int               // operators around the part being rewritten
+	chainLength int               // the most there have been
 	reach       map[string]*Reach // of the program's variables
 	named       map[string]*Reach // likewise; see Program.Named
 	inPath      bool              // the part being rewritten may be evaluated as a path
@@ -150,6 +152,9 @@ var operators = map[gojq.Operator]string{
 }
 
 func (r *rewriter) operator(q *gojq.Query, name string) error {
+	r.chain++
+	defer func() { r.chain-- }()
+	r.chainLength = max(r.chainLength, r.chain)
 	r.computes = r.computes || operatorComputes(q)
 	if q.Op == gojq.OpDiv || q.Op == gojq.OpUpdateDiv {
 		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)

@@ -71,7 +71,7 @@ func (p *Program) Trace(how Tracing) bool {
 	if err != nil {
 		return false
 	}
-	s := operandSearch{found: map[place]*site{}, written: map[string]bool{}}
+	s := operandSearch{originWork: workFor(p.text), found: map[place]*site{}, written: map[string]bool{}}
 	var input *origin
 	var bound *binding
 	if how.Input || how.State {

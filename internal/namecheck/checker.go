@@ -22,8 +22,8 @@ type Expression struct {
 	// RunsOn reports whether it gets events of this type. nil: it gets all.
 	RunsOn func(*firn.Event) bool
 
-	// Beside has the rules that get the same events first. The fields that they read count as existing.
-	Beside []*jq.Program
+	// readBeside returns what the rules read that get the same events first. These fields count as existing.
+	readBeside func() *jq.Shape
 
 	// For the comparison with schemas; see schema_check.go.
 	Fold, Memory *snapshot.Declared // whose rules make its input, and $remembered; nil: unknown
@@ -34,7 +34,8 @@ type Expression struct {
 	At []string // keys and values that lead to it in the text of its definition
 
 	forSchemas []jq.Mention // if it is not nil, these are compared with schemas in place of those of Program
-	declared   []string     // if it is a column or a declared field of a state: all of these
+	isField    bool         // it is a column, or a declared field of a state
+	undeclared []string     // then the fields of the state that are none of these
 	stored     *typeVersion // that it gets; nil: it gets upcast events
 	ruleType   string       // of a rule for one type
 	verb       string       // what it does with a field, in a note; "": it reads it
@@ -78,15 +79,24 @@ const (
 	typesMax        = 1000
 	decodedPerType  = 100
 	decodedBytesMax = 64 << 10
+	awaitedMax      = 2000 // for each type
+)
+
+// Later expressions are not checked once there are that many mentions, or slips.
+const (
+	mentionsMax = 20_000
+	slipsMax    = 1000
 )
 
 // NewChecker returns a checker that has seen no event.
 func NewChecker(all ...*Expression) *Checker {
 	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}, rules: map[*snapshot.Declared][]rule{}}
+	mentions := 0
 	for _, e := range all {
 		x := &expression{e, e.forSchemas}
-		if x.mentions == nil {
+		if x.mentions == nil && mentions < mentionsMax {
 			x.mentions = e.Program.Mentions()
+			mentions += len(x.mentions)
 		}
 		c.expressions = append(c.expressions, x)
 	}
@@ -123,24 +133,25 @@ func (c *Checker) Watch(e *firn.Event) {
 
 func (c *Checker) newType(e *firn.Event) *typeEvents {
 	t := &typeEvents{example: firn.Event{Type: e.Type, StoredType: e.StoredType, TypesBetween: e.TypesBetween}, versions: map[uint32]bool{}}
-	var words []string
+	known := map[string]bool{}
+	await := func(word string) {
+		if !known[word] {
+			known[word], t.awaited = true, append(t.awaited, []byte(word))
+		}
+	}
 	for _, x := range c.expressions {
 		runs := x.runsOn(t)
 		for _, m := range x.mentions {
-			if !runs && m.Variable == "$event" { // any event may have put a name into a state
+			if len(known) >= awaitedMax || !runs && m.Variable == "$event" { // any event may have put a name into a state
 				continue
 			}
 			for _, name := range m.Path {
-				words = append(words, asJSON(name))
+				await(asJSON(name))
 			}
 			if m.Value != "" {
-				words = append(words, valueAsJSON(&m))
+				await(valueAsJSON(&m))
 			}
 		}
-	}
-	slices.Sort(words)
-	for _, word := range slices.Compact(words) {
-		t.awaited = append(t.awaited, []byte(word))
 	}
 	return t
 }

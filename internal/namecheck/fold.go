@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
@@ -58,11 +59,11 @@ func RulesOf(what string, fold *snapshot.Declared) (all []*Expression) {
 
 // ConstraintsOf returns the constraints of a fold, also those under conserved and unique.
 func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
-	state := StateOf(fold)
+	state, beside := StateOf(fold), sync.OnceValue(func() *jq.Shape { return readBy(fold.Programs()) })
 	for _, c := range fold.AllConstraints() {
 		program, _ := jq.Compile(c.Expression, "$event", "$before") // the fold has compiled it
 		all = append(all, &Expression{
-			Name: c.Describe(), Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Fold: fold, Beside: fold.Programs(),
+			Name: c.Describe(), Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Fold: fold, readBeside: beside,
 			At: []string{c.Name, c.Expression},
 		})
 	}
@@ -72,13 +73,14 @@ func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
 // ColumnsOf returns the columns of a view, which read the states of a fold.
 func ColumnsOf(fold *snapshot.Declared, columns []string) (all []*Expression) {
 	state := StateOf(fold)
+	undeclared := fieldsBeside(state, columns)
 	for _, name := range columns {
 		if name == "_tenant" { // it comes from the stream's name
 			continue
 		}
 		all = append(all, &Expression{
 			Name: "the column " + name, State: state, Fold: fold, At: []string{"columns", name},
-			forSchemas: []jq.Mention{{Path: []string{name}}}, declared: columns,
+			forSchemas: []jq.Mention{{Path: []string{name}}}, isField: true, undeclared: undeclared,
 		})
 	}
 	return all
@@ -99,13 +101,26 @@ func StateFieldsOf(fold *snapshot.Declared) (all []*Expression) {
 		}
 	}
 	state := StateOf(fold)
+	undeclared := fieldsBeside(state, names)
 	for _, name := range union(names, nil) {
 		all = append(all, &Expression{
 			Name: "the schema under state", State: state, Fold: fold, At: []string{"state", name},
-			verb: "declares", forSchemas: []jq.Mention{{Path: []string{name}}}, declared: names,
+			verb: "declares", forSchemas: []jq.Mention{{Path: []string{name}}}, isField: true, undeclared: undeclared,
 		})
 	}
 	return all
+}
+
+// fieldsBeside returns the fields of a state that are not among some.
+func fieldsBeside(state *jq.Shape, names []string) []string {
+	if state == nil {
+		return nil
+	}
+	fields := maps.Clone(state.Fields)
+	for _, name := range names {
+		delete(fields, name)
+	}
+	return keysOf(fields)
 }
 
 // MissedFields has a note for each field that only the rules of a fold have, while a similar one under

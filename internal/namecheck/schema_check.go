@@ -41,7 +41,7 @@ func (s *search) checkSchemas(m *jq.Mention) (isListed bool) {
 		return false
 	}
 	var all lookups
-	for i := range sources {
+	for i := 0; i < len(sources) && !s.isDone(); i++ {
 		for _, category := range s.Schemas.expand(s.Categories) {
 			s.lookUpSource(&all, category, &sources[i])
 		}

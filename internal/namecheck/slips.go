@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/firndb/firn/internal/jq"
@@ -24,6 +25,18 @@ type Scope struct {
 	// values that the schemas lack because of the change.
 	Before  *Schemas
 	OnlyNew bool
+
+	// Done ends the search early, with some of the slips. It may be nil.
+	Done <-chan struct{}
+}
+
+func (s *Scope) isDone() bool {
+	select {
+	case <-s.Done:
+		return true
+	default:
+		return false
+	}
 }
 
 // eventFields are those of $event.
@@ -35,7 +48,6 @@ type search struct {
 	*Checker
 	*Scope
 	*expression
-	readBeside *jq.Shape
 	copied     vocabulary
 	slips      []Slip
 	isDeclared bool // a schema has the mention that is being checked
@@ -45,17 +57,21 @@ type search struct {
 func (c *Checker) Slips(scope Scope) (all []Slip) {
 	copied := c.allOfEvents()
 	for _, x := range c.expressions {
-		s := &search{Checker: c, Scope: &scope, expression: x, copied: copied, readBeside: readBy(x.Beside)}
+		s := &search{Checker: c, Scope: &scope, expression: x, copied: copied}
+		mayContinue := func() bool { return len(all)+len(s.slips) < slipsMax && !scope.isDone() }
+		if !mayContinue() {
+			break
+		}
 		onlySchemas := scope.OnlyNew || x.forSchemas != nil
-		for i := 0; i < len(x.Types) && !onlySchemas; i++ {
+		for i := 0; i < len(x.Types) && !onlySchemas && mayContinue(); i++ {
 			s.checkType(x.Types[i], x.Types)
 		}
-		for i := range x.mentions {
+		for i := 0; i < len(x.mentions) && mayContinue(); i++ {
 			if s.isDeclared = s.checkSchemas(&x.mentions[i]); !onlySchemas {
 				s.check(&x.mentions[i])
 			}
 		}
-		if x.declared != nil && !scope.OnlyNew {
+		if x.isField && !scope.OnlyNew {
 			s.checkDeclared(&x.mentions[0])
 		}
 		if s.slips != nil {
@@ -69,20 +85,22 @@ func (c *Checker) Slips(scope Scope) (all []Slip) {
 // sparePartsOfLists finds the impossible names that resemble no other, and are listed with a possible one.
 // The list then still works, and the name may be meant for a later rule.
 func (s *search) sparePartsOfLists() {
-	lists := [][]string{s.Types}
-	for i := range s.mentions {
-		lists = append(lists, s.comparedWith(&s.mentions[i]))
+	lists, slips := map[string][]string{"": s.Types}, map[string]*Slip{} // by field, and by word
+	for _, m := range s.mentions {
+		if m.Value != "" {
+			lists[m.Text] = append(lists[m.Text], m.Value)
+		}
 	}
-	slipAt := func(name string) int {
-		return slices.IndexFunc(s.slips, func(slip Slip) bool { return slip.Word == fmt.Sprintf("%q", name) })
+	for i := range s.slips {
+		slips[s.slips[i].Word] = &s.slips[i]
 	}
 	for _, list := range lists {
-		if !slices.ContainsFunc(list, func(name string) bool { return slipAt(name) < 0 }) {
+		if !slices.ContainsFunc(list, func(name string) bool { return slips[strconv.Quote(name)] == nil }) {
 			continue
 		}
 		for _, name := range list {
-			if i := slipAt(name); i >= 0 && (strings.HasSuffix(s.slips[i].Text, addRuleHint) || strings.HasSuffix(s.slips[i].Text, addValueHint)) {
-				s.slips[i].Disables = false
+			if slip := slips[strconv.Quote(name)]; slip != nil && (strings.HasSuffix(slip.Text, addRuleHint) || strings.HasSuffix(slip.Text, addValueHint)) {
+				slip.Disables = false
 			}
 		}
 	}
@@ -164,7 +182,10 @@ func (s *search) checkType(name string, beside []string) {
 
 // checkData takes a path that begins with data or metadata.
 func (s *search) checkData(m *jq.Mention, path []string) {
-	shapes := []*jq.Shape{s.readBeside}
+	shapes := []*jq.Shape{{}}
+	if s.readBeside != nil {
+		shapes[0] = s.readBeside()
+	}
 	for _, t := range s.types {
 		if s.runsOn(t) {
 			shapes = append(shapes, &t.shape)
@@ -198,10 +219,10 @@ func (s *search) checkData(m *jq.Mention, path []string) {
 
 // readBy returns the fields of $event that some programs read.
 func readBy(programs []*jq.Program) *jq.Shape {
-	read := &jq.Shape{}
+	read, mentions := &jq.Shape{}, 0
 	for _, p := range programs {
 		for _, m := range p.Mentions() {
-			if m.Variable == "$event" {
+			if mentions++; m.Variable == "$event" && mentions <= mentionsMax {
 				read.AddPath(m.Path)
 			}
 		}
@@ -248,8 +269,7 @@ func (s *search) checkDeclared(m *jq.Mention) {
 		return
 	}
 	v := Verdict{Proof: "no rule sets it", Hint: "correct the name, or add a rule that sets it"}
-	undeclared := slices.DeleteFunc(keysOf(s.State.Fields), func(other string) bool { return slices.Contains(s.declared, other) })
-	if near := spelling.Nearest(name, undeclared); near != "" {
+	if near := spelling.Nearest(name, s.undeclared); near != "" {
 		v.Hint = "the state has " + jq.FieldSuffix(near) + ", so correct one of the two names" // either may be the mistake
 	}
 	s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, Unset: name, Text: v.After(s.Name + " " + cmp.Or(s.verb, "reads") + " " + word)})

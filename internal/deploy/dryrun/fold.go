@@ -48,7 +48,7 @@ type foldRun struct {
 // none, it tries the fold on the events as erasures would leave them. The error is never a failure of a rule.
 func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldReport, error) {
 	fold, err := parseFold(source, &o)
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
 	r := &foldRun{Options: o, store: store, fold: fold, observer: foldFollower(fold).observer(&o)}
@@ -94,7 +94,10 @@ func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
 	if err != nil {
 		return nil, err
 	}
-	if fold, err = snapshot.Parse(source, numbersOf(inForce, fold.Name())); err != nil || !fold.Constrained() {
+	if numbers := numbersOf(inForce, fold.Name()); numbers != firn.DecimalNumbers {
+		fold, err = snapshot.Parse(source, numbers)
+	}
+	if err != nil || !fold.Constrained() {
 		return fold, err
 	}
 	var others []*snapshot.Declared

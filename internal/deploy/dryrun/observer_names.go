@@ -45,7 +45,7 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	if err != nil {
 		return nil, err
 	}
-	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), NoValues: w.options.NoValues}
+	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), NoValues: w.options.NoValues, Done: ctx.Done()}
 	if names.before != nil {
 		scope.Before = names.before.Schemas
 	}
@@ -63,7 +63,7 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 		return exists
 	}
 	slips := w.names.Slips(scope)
-	return slips, err
+	return slips, cmp.Or(err, ctx.Err())
 }
 
 // slipNotes leaves out the fields that have a note as operands, or as empty columns.
@@ -109,10 +109,10 @@ func (c *comparison) noteLostFields(ctx context.Context, names *Names) error {
 		return err
 	}
 	for _, w := range unchanged {
-		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before.Schemas, OnlyNew: true, Categories: w.filter.Categories})
+		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before.Schemas, OnlyNew: true, Categories: w.filter.Categories, Done: ctx.Done()})
 		c.Warnings = append(c.Warnings, About(w.subject, w.slipNotes())...)
 	}
-	return nil
+	return ctx.Err()
 }
 
 // showChangedCategories shows the events whose schemas change, since types without a schema may have a field too.

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -26,7 +27,10 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if err != nil {
 		return nil, err
 	}
-	if u, err = upcaster.Parse(source, numbersOf(inForce, u.Name)); err != nil {
+	if numbers := numbersOf(inForce, u.Name); numbers != firn.DecimalNumbers {
+		u, err = upcaster.Parse(source, numbers)
+	}
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
 	all, category, notes := withUpcaster(inForce, u)

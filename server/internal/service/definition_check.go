@@ -25,6 +25,9 @@ type definer struct {
 // nextBody checks the text of a fold, a view, an upcaster or a schema by itself, and returns what the
 // log stores for it.
 func (df definer) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+	if err := deploy.CheckCost(text); err != nil {
+		return nil, err
+	}
 	switch {
 	case len(text) == 0:
 		return nil, nil

@@ -27,7 +27,7 @@ func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*d
 	if err != nil {
 		return nil, err
 	}
-	set, err := deploy.Load([]deploy.File{file}, Parsers())
+	set, err := deploy.LoadContext(ctx, []deploy.File{file}, Parsers())
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/fair"
@@ -47,6 +48,9 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*json
 		return nil, err
 	}
 	defer end()
+	if err := deploy.CheckCost([]byte(r.Source)); err != nil {
+		return nil, err
+	}
 	u, err := upcaster.Parse([]byte(r.Source), firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
@@ -86,6 +90,9 @@ func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.
 		return nil, err
 	}
 	defer end()
+	if err := deploy.CheckCost([]byte(r.Source)); err != nil {
+		return nil, err
+	}
 	report, err := dryrun.Fold(ctx, c.Guard, []byte(r.Source), options)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)

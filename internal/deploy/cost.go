@@ -1,0 +1,28 @@
+package deploy
+
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/jq"
+)
+
+// CheckCost refuses a new definition whose jq expressions would take too long to compile. It leaves
+// all other faults to the definition's parser, which cannot be interrupted.
+func CheckCost(text []byte) error {
+	if root, _ := strictyaml.Document(text, "definition"); root != nil {
+		return checkExpressions(root)
+	}
+	return nil
+}
+
+func checkExpressions(n *strictyaml.Node) error {
+	if err := jq.CheckCost(n.Value); err != nil {
+		return firn.Errorf(firn.ErrTooLarge, "line %d: %v", n.Line, err)
+	}
+	for _, part := range n.Content {
+		if err := checkExpressions(part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
