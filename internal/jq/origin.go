@@ -106,6 +106,8 @@ type originWork struct{ spent int }
 const (
 	originWorkMax = 200_000
 	textsPerStep  = 8 // that are copied
+	pathStepsMax  = 64
+	pathBytesMax  = 1024
 )
 
 // workFor allows a short expression less, so that the work for a definition follows its size.
@@ -151,7 +153,11 @@ func (w *originWork) part(o *origin, s pathStep) *origin {
 	}
 	part := &origin{}
 	for i := 0; i < len(o.paths) && !w.exhausted(); i++ {
-		w.spent += len(o.paths[i].steps) + (len(o.paths[i].text)+len(s.name))/32
+		w.spent += len(o.paths[i].steps) + len(o.paths[i].text)/32
+		if len(o.paths[i].steps) == pathStepsMax || len(o.paths[i].text)+len(s.name) > pathBytesMax {
+			w.spent = originWorkMax
+			break
+		}
 		part.paths = append(part.paths, o.paths[i].then(s))
 	}
 	if s.kind == fieldStep {

@@ -25,12 +25,12 @@ func (r *reducer) result(t *Type) *Type {
 	return t
 }
 
-// visit pays for the text of a type, which repeats each shared part that has no name.
+// visit pays for the text of a type, which repeats each shared part except an object that has a name.
 func (r *reducer) visit(t *Type, named map[*Type]bool) {
-	if t == nil || !r.spend(1) || named[t] {
+	if t == nil || !r.spend(1+len(t.Values)/4) || named[t] {
 		return
 	}
-	if t.Name != "" {
+	if t.Name != "" && t.Kind == Object {
 		named[t] = true
 	}
 	r.visit(t.Items, named)
@@ -39,6 +39,7 @@ func (r *reducer) visit(t *Type, named map[*Type]bool) {
 		r.visit(option, named)
 	}
 	for _, f := range t.Fields {
+		r.spend((len(f.Name) + len(f.Description)) / 64)
 		r.visit(f.Type, named)
 	}
 }

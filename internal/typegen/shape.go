@@ -62,6 +62,9 @@ type field struct {
 // shapeSizeMax keeps the text of a shape short, however often its schema uses a part twice.
 const shapeSizeMax = 200
 
+// unionObjectsMax bounds orderObjects, which compares all pairs.
+const unionObjectsMax = 1000
+
 // shaper makes the shapes of one module, and names their records.
 type shaper struct {
 	names   scope
@@ -193,7 +196,7 @@ func (s *shaper) unionOf(name string, options []*schematype.Type) shape {
 	if len(arrays) > 1 {
 		arrays = []*schematype.Type{schematype.Of(schematype.Array)}
 	}
-	if !orderObjects(objects) {
+	if len(objects) > unionObjectsMax || !orderObjects(objects) {
 		objects = []*schematype.Type{schematype.Of(schematype.Object)}
 	}
 	var parts []shape

@@ -1,6 +1,9 @@
 package testenv
 
-import "runtime/debug"
+import (
+	"runtime"
+	"runtime/debug"
+)
 
 // Tests have small heaps and allocate much, so the collector would run every few
 // megabytes and take a fifth of their time. It counts this block as live, and runs
@@ -10,6 +13,16 @@ import "runtime/debug"
 var heapFloor []byte
 
 func init() { heapFloor = make([]byte, 32<<20) }
+
+// Allocated returns the bytes that the process allocates while f runs. Unlike time, they measure work
+// alike on every machine. No parallel test may call it.
+func Allocated(f func()) uint64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return after.TotalAlloc - before.TotalAlloc
+}
 
 // RelaxGC trades more memory for time, except in long runs. It is for the TestMain of a package whose
 // tests open and drop many stores.
