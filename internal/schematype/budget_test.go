@@ -26,7 +26,7 @@ func chain(n int, schema string) string {
 }
 
 func nested(depth int, schema string) string {
-	return strings.Repeat(`{"items":`, depth) + schema + strings.Repeat("}", depth)
+	return strings.Repeat(`{"type":"array","items":`, depth) + schema + strings.Repeat("}", depth)
 }
 
 func unions(n int, option string) string {
