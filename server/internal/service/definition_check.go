@@ -25,6 +25,9 @@ type definer struct {
 // nextBody checks the text of a fold, a view, an upcaster or a schema by itself, and returns what the
 // log stores for it.
 func (df definer) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+	if err := deploy.CheckCost(text); err != nil {
+		return nil, err
+	}
 	switch {
 	case len(text) == 0:
 		return nil, nil
@@ -44,7 +47,7 @@ func checkSchema(text []byte) error {
 	if err != nil {
 		return err
 	}
-	schema, err := upcaster.NewSchema(text)
+	schema, err := deploy.CompileSchema(text)
 	if err != nil {
 		return err
 	}

@@ -6,17 +6,19 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/upcaster"
 )
 
 const failuresMax = 100
 
-// checking has an element while a dry run is at work. One at a time in a process, with one
-// worker, leaves the other cores to the store.
-var checking = make(chan struct{}, 1)
+// checking admits one dry run in a process, and a second one of another user. Each has one
+// worker, which leaves the other cores to the store.
+var checking = fair.NewSemaphore(1, 1)
 
 // beginCheck waits for its turn, and returns the options of the dry run.
 func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), err error) {
@@ -24,16 +26,15 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 	if err != nil {
 		return o, nil, err
 	}
-	select {
-	case checking <- struct{}{}:
-		o = dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax, ParseView: service.ParseView}
-		o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
-			return c.Guard.Definitions(ctx, class, firn.Point{}, firn.Consistency{})
-		}
-		return o, func() { <-checking }, nil
-	case <-ctx.Done():
+	place, err := checking.Acquire(ctx, fair.Of(ctx))
+	if err != nil {
 		return o, nil, firn.Errorf(firn.ErrBusy, "this node is busy with another dry run; try again later, or use another node")
 	}
+	o = dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: failuresMax, ParseView: service.ParseView}
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		return c.Guard.Definitions(ctx, class, firn.Point{}, firn.Consistency{})
+	}
+	return o, place.Release, nil
 }
 
 func failureAt(e *firn.Event, reason string) jsonapi.CheckFailure {
@@ -47,6 +48,9 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*json
 		return nil, err
 	}
 	defer end()
+	if err := deploy.CheckCost([]byte(r.Source)); err != nil {
+		return nil, err
+	}
 	u, err := upcaster.Parse([]byte(r.Source), firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
@@ -86,6 +90,9 @@ func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.
 		return nil, err
 	}
 	defer end()
+	if err := deploy.CheckCost([]byte(r.Source)); err != nil {
+		return nil, err
+	}
 	report, err := dryrun.Fold(ctx, c.Guard, []byte(r.Source), options)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
