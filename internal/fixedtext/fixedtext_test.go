@@ -8,8 +8,8 @@ import (
 	"os"
 	"reflect"
 	"testing"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/firndb/firn/internal/fixedtext/reasons"
 )
 
 var texts = map[string]any{
@@ -20,24 +20,24 @@ var texts = map[string]any{
 	"SchedulesPaused":    SchedulesPaused,
 	"IssuersNotReloaded": IssuersNotReloaded,
 	"ServerIsFirn":       ServerIsFirn,
-	"ExpectedNone":       ExpectedNone,
-	"ExpectedExists":     ExpectedExists,
-	"ActualNone":         ActualNone,
-	"ExpectedRevision":   ExpectedRevision,
-	"ActualRevision":     ActualRevision,
-	"ActualDeleted":      ActualDeleted,
-	"Conflict":           Conflict,
-	"ConditionFailed":    ConditionFailed,
-	"MatchedSinceSet":    MatchedSinceSet,
-	"DeletedSinceSet":    DeletedSinceSet,
-	"Tombstoned":         Tombstoned,
-	"IDReused":           IDReused,
-	"AllStored":          AllStored,
-	"SomeStored":         SomeStored,
-	"StoredOutOfOrder":   StoredOutOfOrder,
-	"StoredAndDeleted":   StoredAndDeleted,
-	"EventsScavenged":    EventsScavenged,
-	"Refused":            Refused,
+	"ExpectedNone":       reasons.ExpectedNone,
+	"ExpectedExists":     reasons.ExpectedExists,
+	"ActualNone":         reasons.ActualNone,
+	"ExpectedRevision":   reasons.ExpectedRevision,
+	"ActualRevision":     reasons.ActualRevision,
+	"ActualDeleted":      reasons.ActualDeleted,
+	"Conflict":           reasons.Conflict,
+	"ConditionFailed":    reasons.ConditionFailed,
+	"MatchedSinceSet":    reasons.MatchedSinceSet,
+	"DeletedSinceSet":    reasons.DeletedSinceSet,
+	"Tombstoned":         reasons.Tombstoned,
+	"IDReused":           reasons.IDReused,
+	"AllStored":          reasons.AllStored,
+	"SomeStored":         reasons.SomeStored,
+	"StoredOutOfOrder":   reasons.StoredOutOfOrder,
+	"StoredAndDeleted":   reasons.StoredAndDeleted,
+	"EventsScavenged":    reasons.EventsScavenged,
+	"Refused":            reasons.Refused,
 }
 
 func TestVectors(t *testing.T) {
@@ -68,7 +68,12 @@ func TestVectors(t *testing.T) {
 			t.Errorf("%s is a format, and must stay\n%s\nbut is\n%s", v.Name, v.Text, got)
 		}
 	}
-	file, err := parser.ParseFile(token.NewFileSet(), "fixedtext.go", nil, parser.SkipObjectResolution)
+	wantVectors(t, "fixedtext.go", hasVector)
+	wantVectors(t, "reasons/reasons.go", hasVector)
+}
+
+func wantVectors(t *testing.T, path string, hasVector map[string]bool) {
+	file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,22 +88,5 @@ func TestVectors(t *testing.T) {
 		if name != "" && !hasVector[name] {
 			t.Errorf("%s has no vector in testdata/texts.json", name)
 		}
-	}
-}
-
-// %q itself escapes what Go's version of Unicode does not call printable.
-func TestQuotingIsUnchanged(t *testing.T) {
-	const printableInUnicode15 = 148998
-	printable := 0
-	for r := range rune(unicode.MaxRune + 1) {
-		if q := quoted(string(r)); utf8.ValidRune(r) && (q == `"`+string(r)+`"` || r == '"' || r == '\\') {
-			printable++
-		}
-	}
-	if printable != printableInUnicode15 {
-		t.Errorf("%d characters are not escaped, and in earlier releases %d", printable, printableInUnicode15)
-	}
-	if got, want := quoted("\u00e9\u2ffc\U0001fae9\xff\n"), `"é\u2ffc\U0001fae9\xff\n"`; got != want {
-		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/internal/fixedtext"
+	"github.com/firndb/firn/internal/fixedtext/reasons"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -81,7 +81,7 @@ func (a *Applier) appendScheduled(s *Schedule, to *command.Advance, dated bool) 
 		}
 	}
 	if s.Erased {
-		return &reason{firn.ErrDeleted, fixedtext.EventsScavenged}, nil
+		return &reason{firn.ErrDeleted, reasons.EventsScavenged}, nil
 	}
 	writes, err := a.w.writes(s)
 	if err != nil {
@@ -95,7 +95,7 @@ func (a *Applier) appendScheduled(s *Schedule, to *command.Advance, dated bool) 
 	}
 	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, func() error { return a.whyStopped(s, writes) })
 	if done.Repeated {
-		return &reason{firn.ErrIDReused, fixedtext.AllStored(uint64(done.Position))}, nil
+		return &reason{firn.ErrIDReused, reasons.AllStored(uint64(done.Position))}, nil
 	}
 	return a.reasonFor(err, writes)
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/fixedtext"
+	"github.com/firndb/firn/internal/fixedtext/reasons"
 )
 
 // reason says why a schedule is skipped or has failed. It is stored, and the hash chain covers it.
@@ -34,7 +34,7 @@ func (a *Applier) reasonFor(err error, writes []command.Write) (*reason, error) 
 	switch {
 	case text != "":
 	case a.log.Version() >= command.VersionFixedReasons:
-		text = fixedtext.Refused(refusal.Kind.String())
+		text = reasons.Refused(refusal.Kind.String())
 	default: // as earlier releases do; only writes that an erasure has made invalid get here
 		text = refusal.Message
 	}
@@ -48,9 +48,9 @@ func storedText(e *firn.Error, writes []command.Write) string {
 		return conflictText(e.Conflict)
 	case e.Condition != nil:
 		c := e.Condition
-		return fixedtext.ConditionFailed(uint64(c.Index+1), uint64(c.Position), c.Type, c.Stream, uint64(c.Revision), c.ID.String())
+		return reasons.ConditionFailed(uint64(c.Index+1), uint64(c.Position), c.Type, c.Stream, uint64(c.Revision), c.ID.String())
 	case e.Kind == firn.ErrTombstoned && len(e.Positions) > 0:
-		return fixedtext.Tombstoned(e.Stream, uint64(e.Positions[0]))
+		return reasons.Tombstoned(e.Stream, uint64(e.Positions[0]))
 	case len(e.IDs) > 0:
 		return repetitionText(e, writes)
 	}
@@ -58,19 +58,19 @@ func storedText(e *firn.Error, writes []command.Write) string {
 }
 
 func conflictText(c *firn.ConflictError) string {
-	expected := fixedtext.ExpectedExists
+	expected := reasons.ExpectedExists
 	if revision, exact := c.Expected.Exact(); exact {
-		expected = fixedtext.ExpectedRevision(uint64(revision))
+		expected = reasons.ExpectedRevision(uint64(revision))
 	} else if c.Expected == firn.None {
-		expected = fixedtext.ExpectedNone
+		expected = reasons.ExpectedNone
 	}
-	actual := fixedtext.ActualNone
+	actual := reasons.ActualNone
 	if revision, exists := c.Actual.Exact(); exists && c.Deleted {
-		actual = fixedtext.ActualDeleted(uint64(revision))
+		actual = reasons.ActualDeleted(uint64(revision))
 	} else if exists {
-		actual = fixedtext.ActualRevision(uint64(revision))
+		actual = reasons.ActualRevision(uint64(revision))
 	}
-	return fixedtext.Conflict(c.Stream, expected, actual)
+	return reasons.Conflict(c.Stream, expected, actual)
 }
 
 // repetitionText is storedText for a refusal that names stored ids.
@@ -82,13 +82,13 @@ func repetitionText(e *firn.Error, writes []command.Write) string {
 	first := e.IDs[0].String()
 	switch {
 	case e.Kind == firn.ErrIDReused && len(e.Positions) > 0:
-		return fixedtext.IDReused(e.Stream, first, uint64(e.Positions[0]))
+		return reasons.IDReused(e.Stream, first, uint64(e.Positions[0]))
 	case e.Kind == firn.ErrDeletedSince && len(e.Positions) > 1:
-		return fixedtext.StoredAndDeleted(first, e.Stream, uint64(e.Positions[0]), uint64(e.Positions[1]))
+		return reasons.StoredAndDeleted(first, e.Stream, uint64(e.Positions[0]), uint64(e.Positions[1]))
 	case e.Kind == firn.ErrPartialRepeat && len(e.IDs) < events:
-		return fixedtext.SomeStored(uint64(len(e.IDs)), uint64(events), first)
+		return reasons.SomeStored(uint64(len(e.IDs)), uint64(events), first)
 	case e.Kind == firn.ErrPartialRepeat:
-		return fixedtext.StoredOutOfOrder(uint64(events), first)
+		return reasons.StoredOutOfOrder(uint64(events), first)
 	}
 	return ""
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/fixedtext"
+	"github.com/firndb/firn/internal/fixedtext/reasons"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -60,7 +60,7 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 		return err
 	}
 	if deleted > 0 && !planted.Is(planted.DeadlineRevives) {
-		return &reason{firn.ErrConflict, fixedtext.DeletedSinceSet(stream, uint64(deleted))}
+		return &reason{firn.ErrConflict, reasons.DeletedSinceSet(stream, uint64(deleted))}
 	}
 	if planted.Is(planted.DeadlineForgets) {
 		return nil
@@ -71,7 +71,7 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 			return err
 		}
 	}
-	return &reason{firn.ErrConflict, fixedtext.MatchedSinceSet(uint64(stop.Condition+1), uint64(stop.Event))}
+	return &reason{firn.ErrConflict, reasons.MatchedSinceSet(uint64(stop.Condition+1), uint64(stop.Event))}
 }
 
 // deletedSinceSet returns the first stream whose delete stops a schedule. at is 0 if there is none.

@@ -1,4 +1,4 @@
-package fixedtext
+package reasons
 
 import (
 	"strconv"
