@@ -16,11 +16,12 @@ const (
 	lightBytes     = 4 << 10
 	shortEntries   = 256
 	shortEntryCost = 256 << 10
+	alwaysShort    = 32 << 10 // bytes of items, however small their events are
 )
 
-// itemQueue has the items that wait for an entry. As long as all fit into the next one, they keep the
-// order of their arrival, which is cheapest. Otherwise parties take turns, by the cost of their items.
-// The items of one party always keep their order.
+// itemQueue has the items that wait for an entry. As long as all fit into the next one, and it need
+// not be short, they keep the order of their arrival, which is cheapest. Otherwise parties take turns, by
+// the cost of their items. The items of one party always keep their order.
 type itemQueue struct {
 	length       int
 	arrived      []*item // after all in backlog
@@ -97,7 +98,7 @@ func (q *itemQueue) remove(it *item) bool {
 // take removes the items of an entry of at most room bytes, and among them those whose callers have
 // given up. Both are empty only if the next item needs more room.
 func (q *itemQueue) take(room int64) (entry, givenUp []*item) {
-	if q.backlog.Len() == 0 && q.arrivedBytes <= min(entryBytesMax, room) {
+	if q.backlog.Len() == 0 && q.arrivedBytes <= min(entryBytesMax, room) && !q.mayNeedShortEntry() {
 		entry = slices.Clone(q.arrived)
 		q.clearArrived()
 	} else {
@@ -114,18 +115,30 @@ func (q *itemQueue) take(room int64) (entry, givenUp []*item) {
 	return entry, givenUp
 }
 
+// mayNeedShortEntry reports whether the items that have arrived could keep a light one waiting for long.
+func (q *itemQueue) mayNeedShortEntry() bool {
+	if q.arrivedBytes <= alwaysShort {
+		return false
+	}
+	isLight := func(it *item) bool { return len(it.data) <= lightBytes }
+	return q.shortLeft > 0 || slices.ContainsFunc(q.arrived, func(it *item) bool {
+		return isLight(it) != isLight(q.arrived[0]) && it.party != q.arrived[0].party
+	})
+}
+
 func (q *itemQueue) takeInTurns(room int64) (entry []*item) {
 	q.moveToBacklog()
 	var bytes, cost int64
 	hasLight := false
 	for p, t, ok := q.backlog.Peek(); ok; p, t, ok = q.backlog.Peek() {
 		own := t.bytes // suffices while a party is alone, and saves parsing its items
-		if q.shortLeft > 0 || len(q.backlog.Of(p)) < q.backlog.Len() {
+		if q.shortLeft > 0 || hasLight || len(q.backlog.Of(p)) < q.backlog.Len() {
 			own = t.costs()
 		}
-		isFull := bytes+t.bytes > entryBytesMax || q.shortLeft > 0 && cost+own > shortEntryCost
+		delaysLight := hasLight && t.bytes > lightBytes
+		isFull := bytes+t.bytes > entryBytesMax || (q.shortLeft > 0 || delaysLight) && cost+own > shortEntryCost
 		if isFull && len(entry) > 0 || bytes+t.bytes > room {
-			if q.shortLeft = max(0, q.shortLeft-1); hasLight && t.bytes > lightBytes {
+			if q.shortLeft = max(0, q.shortLeft-1); delaysLight {
 				q.shortLeft = shortEntries
 			}
 			break

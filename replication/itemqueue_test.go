@@ -94,3 +94,23 @@ func TestFullQueueTakesAnotherUsersItem(t *testing.T) {
 		t.Errorf("the other user gets %v and then %v, and %d bytes are queued", first, second, c.held)
 	}
 }
+
+// A flood that waits elsewhere for its turns never has more than one entry's bytes in the queue.
+func TestEntriesAreShortWithoutABacklog(t *testing.T) {
+	var q itemQueue
+	large := appendOfEvents(200)
+	count := entryBytesMax/len(large) - 1
+	for _, withSmall := range []bool{true, false} {
+		for range count {
+			pushAs(&q, "acme", large)
+		}
+		if withSmall {
+			pushAs(&q, "bolt", appendOfEvents(1))
+		}
+		for q.length > 0 {
+			if entry, _ := q.take(itemBytesMax); (len(entry)-1)*200*eventCost > shortEntryCost {
+				t.Fatalf("an entry has %d of %d items", len(entry), count)
+			}
+		}
+	}
+}
