@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/query"
 	"github.com/firndb/firn/server/internal/views/suggest"
@@ -189,6 +190,9 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 		err = who.refused(who.who.Require(firn.RightDefine, "check a view", ""))
 	}
 	if err != nil {
+		return none, err
+	}
+	if err := deploy.CheckCost(text); err != nil {
 		return none, err
 	}
 	d, err := parseView(v.Engine(), text)

@@ -25,6 +25,7 @@ func TestDryRunOfAReader(t *testing.T) {
 	options := strings.Repeat(`{type: object},`, 4000)
 	d.send("POST /v1/checks/fold?timeout=5m", fold("ignore", `{anyOf: [`+options+`], oneOf: [`+options+`]}`), reader).wants(t, 200)
 	d.send("POST /v1/checks/fold", fold(strings.Repeat("1+", 7000)+"1", "true"), reader).wants(t, 413)
+	d.send("POST /v1/checks/view", source(`{view: x, category: cart, columns: {n: integer}, on: {"*": ".n = `+strings.Repeat("1+", 7000)+`1"}}`), admin).wants(t, 413)
 
 	slow := fold("reduce range(20000) as $i (0; . + 1)", "true") // for minutes
 	d.send("POST /v1/checks/fold?timeout=50ms", slow, reader).wants(t, 503)
