@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"regexp/syntax"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,18 +34,14 @@ const (
 // Schema is a JSON Schema for the data of one type and version. It is safe for
 // concurrent use.
 type Schema struct {
-	text   []byte
-	copies []schemaCopy // as many as can validate at once; not a sync.Pool, which garbage collection empties
+	text []byte
+
+	mu   sync.Mutex
+	idle []*budgeted // each can be used by one goroutine at a time; not a sync.Pool, which garbage collection empties
 }
 
-// schemaCopy is compiled when a validation finds all earlier copies in use.
-type schemaCopy struct {
-	sync.Mutex
-	compiled *budgeted
-}
-
-// schemaCopiesMax limits the memory of a schema on a machine with many cores.
-const schemaCopiesMax = 8
+// idleCopiesMax limits the memory of a schema.
+const idleCopiesMax = 8
 
 // NewSchema compiles a JSON Schema. Without $schema it is one of draft 2020-12.
 // Formats are checked. Nothing is loaded, so references must lead into the
@@ -56,12 +50,12 @@ func NewSchema(text []byte) (*Schema, error) {
 	if len(text) > SchemaBytesMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "the schema is %d bytes; the limit is %d", len(text), SchemaBytesMax)
 	}
-	s := &Schema{text: slices.Clone(text), copies: make([]schemaCopy, min(runtime.GOMAXPROCS(0), schemaCopiesMax))}
+	s := &Schema{text: slices.Clone(text)}
 	compiled, err := s.compile()
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "the schema: %s", describe(err))
 	}
-	s.copies[0].compiled = compiled
+	s.putCopy(compiled)
 	return s, nil
 }
 
@@ -79,31 +73,35 @@ func (s *Schema) Validate(contentType string, data []byte) (err error) {
 	if err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the data: %v", err)
 	}
-	c := s.lockCopy()
-	if c.compiled == nil {
-		if c.compiled, err = s.compile(); err != nil {
-			c.Unlock()
+	b := s.takeCopy()
+	if b == nil {
+		if b, err = s.compile(); err != nil {
 			return firn.Errorf(firn.ErrInternal, "the schema could not be recompiled: %v", err)
 		}
 	}
-	err = c.compiled.validate(v, values)
-	c.Unlock()
-	if err != nil {
+	defer s.putCopy(b)
+	if err := b.validate(v, values); err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the data does not match the schema of its type and version: %s", describe(err))
 	}
 	return nil
 }
 
-// lockCopy locks the first free copy, or waits for one.
-func (s *Schema) lockCopy() *schemaCopy {
-	for i := range s.copies {
-		if s.copies[i].TryLock() {
-			return &s.copies[i]
-		}
+// takeCopy returns nil if all copies are in use. Nobody waits for one, because a validation may be slow.
+func (s *Schema) takeCopy() (b *budgeted) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if last := len(s.idle) - 1; last >= 0 {
+		b, s.idle = s.idle[last], s.idle[:last]
 	}
-	c := &s.copies[rand.N(len(s.copies))]
-	c.Lock()
-	return c
+	return b
+}
+
+func (s *Schema) putCopy(b *budgeted) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.idle) < idleCopiesMax {
+		s.idle = append(s.idle, b)
+	}
 }
 
 func (s *Schema) is(boolean string) bool { return string(bytes.TrimSpace(s.text)) == boolean }

@@ -10,17 +10,17 @@ import (
 // all other faults to the definition's parser, which cannot be interrupted.
 func CheckCost(text []byte) error {
 	if root, _ := strictyaml.Document(text, "definition"); root != nil {
-		return checkExpressions(root)
+		return checkExpressions(root, new(jq.Cost))
 	}
 	return nil
 }
 
-func checkExpressions(n *strictyaml.Node) error {
-	if err := jq.CheckCost(n.Value); err != nil {
+func checkExpressions(n *strictyaml.Node, cost *jq.Cost) error {
+	if err := cost.Add(n.Value); err != nil {
 		return firn.Errorf(firn.ErrTooLarge, "line %d: %v", n.Line, err)
 	}
 	for _, part := range n.Content {
-		if err := checkExpressions(part); err != nil {
+		if err := checkExpressions(part, cost); err != nil {
 			return err
 		}
 	}

@@ -59,7 +59,10 @@ func TestCostlyDefinitions(t *testing.T) {
 	for name, c := range map[string]struct{ text, refusal string }{
 		"aliases":         {foldHead + "on: {}\ninitial:\n  a0: &a0 [1]\n" + repeat(60, "  a§: &a§ [*a@, *a@]\n"), "aliases"},
 		"deep YAML":       {foldHead + "initial: " + strings.Repeat("[", 100_000), "depth"},
-		"operators":       {rules(1, strings.Repeat("1+", 7000)+"1"), "7000 operators in a row"},
+		"operators":       {rules(1, strings.Repeat("1+", 7000)+"1"), "too many operators"},
+		"in many rules":   {rules(11, strings.Repeat("1+", 499)+"1"), "too many operators"},
+		"interpolations":  {rules(1, `"`+strings.Repeat(`\(.)`, 4000)+`"`), "too many operators or interpolations"},
+		"ordinary rules":  {rules(100, "["+strings.Repeat(".a + .b * 2 - 1, ", 20)+"1]"), ""},
 		"fewer operators": {rules(1, strings.Repeat("1+", 500)+"1"), ""},
 		"deep paths":      {rules(20, doubling(".a")), ""},
 		"long paths":      {rules(20, doubling("."+strings.Repeat("x", 7000))), ""},
@@ -78,7 +81,7 @@ func TestCostlyDefinitions(t *testing.T) {
 
 // A node reads its store with these functions, and an earlier release had no limits on cost.
 func TestStoredDefinitionsMayBeCostly(t *testing.T) {
-	fold := []byte(foldHead + "on: {A: " + strings.Repeat("1+", 600) + "1}")
+	fold := []byte(foldHead + "on: {A: " + strings.Repeat("1+", 800) + "1}")
 	if _, err := snapshot.Parse(fold, firn.DecimalNumbers); err != nil || deploy.CheckCost(fold) == nil {
 		t.Errorf("the fold: %v", err)
 	}

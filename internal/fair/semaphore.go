@@ -13,13 +13,14 @@ type Semaphore struct {
 
 	mu      sync.Mutex
 	taken   int
+	beyond  int           // what the places that were taken from the reserve count against it
 	holders map[Party]int // only if there is a reserve
 	waiting Queue[waiter]
-	spare   []chan struct{}
+	spare   []chan int
 }
 
 type waiter struct {
-	granted chan struct{}
+	granted chan int // gets Place.beyond
 	count   int
 }
 
@@ -33,14 +34,15 @@ type Place struct {
 	semaphore *Semaphore
 	party     Party
 	count     int
+	beyond    int
 	since     time.Time
 }
 
 // NewSemaphore returns a semaphore of which one party can hold size places. The reserve comes on top.
 func NewSemaphore(size, reserve int) *Semaphore {
-	s := &Semaphore{size: size, reserve: reserve, holders: map[Party]int{}, spare: make([]chan struct{}, spareChannels)}
+	s := &Semaphore{size: size, reserve: reserve, holders: map[Party]int{}, spare: make([]chan int, spareChannels)}
 	for i := range s.spare {
-		s.spare[i] = make(chan struct{}, 1)
+		s.spare[i] = make(chan int, 1)
 	}
 	return s
 }
@@ -62,8 +64,7 @@ func (s *Semaphore) TryAcquire(p Party) (_ Place, ok bool) {
 	if s.mustWait(p) {
 		return Place{}, false
 	}
-	s.take(p, 1)
-	return Place{s, p, 1, time.Now()}, true
+	return Place{s, p, 1, s.take(p, 1), time.Now()}, true
 }
 
 // Acquire waits for a place. The error is the context's.
@@ -72,17 +73,19 @@ func (s *Semaphore) Acquire(ctx context.Context, p Party) (Place, error) {
 }
 
 // AcquireMany is like Acquire, but takes count places as soon as one is free. So the size may be
-// exceeded by one call's count.
+// exceeded by one call's count. That takes nothing from the reserve, of which no call uses up more
+// than a sixteenth.
 func (s *Semaphore) AcquireMany(ctx context.Context, p Party, count int) (Place, error) {
 	granted, isSpare := s.enter(p, count)
+	beyond := 0
 	select {
-	case <-granted:
+	case beyond = <-granted:
 	case <-ctx.Done():
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(granted) > 0 {
-		<-granted
+		beyond = <-granted
 	}
 	if isSpare {
 		s.spare = append(s.spare, granted)
@@ -90,16 +93,16 @@ func (s *Semaphore) AcquireMany(ctx context.Context, p Party, count int) (Place,
 	if ctx.Err() != nil && s.waiting.Remove(p, waiter{granted, count}) {
 		return Place{}, ctx.Err()
 	}
-	return Place{s, p, count, time.Now()}, nil
+	return Place{s, p, count, beyond, time.Now()}, nil
 }
 
-func (s *Semaphore) enter(p Party, count int) (granted chan struct{}, isSpare bool) {
+func (s *Semaphore) enter(p Party, count int) (granted chan int, isSpare bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if last := len(s.spare) - 1; last >= 0 {
 		granted, isSpare, s.spare = s.spare[last], true, s.spare[:last]
 	} else {
-		granted = make(chan struct{}, 1)
+		granted = make(chan int, 1)
 	}
 	s.waiting.Push(p, waiter{granted, count})
 	s.grant()
@@ -120,7 +123,7 @@ func (p *Place) Release() {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.taken -= p.count
+	s.taken, s.beyond = s.taken-p.count, s.beyond-p.beyond
 	if s.holders[p.party] > p.count {
 		s.holders[p.party] -= p.count
 	} else {
@@ -137,23 +140,28 @@ func (s *Semaphore) mustWait(p Party) bool {
 	if s.holders[p] > s.reserve/16 {
 		return s.taken >= s.size
 	}
-	return s.taken >= s.size+s.reserve
+	return s.isFull()
 }
 
-func (s *Semaphore) take(p Party, count int) {
-	s.taken += count
+func (s *Semaphore) isFull() bool { return s.taken >= s.size+s.reserve && s.beyond >= s.reserve }
+
+func (s *Semaphore) take(p Party, count int) (beyond int) {
+	if s.taken >= s.size {
+		beyond = min(count, 1+s.reserve/16)
+	}
+	s.taken, s.beyond = s.taken+count, s.beyond+beyond
 	if s.reserve > 0 {
 		s.holders[p] += count
 	}
+	return beyond
 }
 
 func (s *Semaphore) grant() {
-	for s.taken < s.size+s.reserve {
+	for !s.isFull() {
 		p, next, ok := s.waiting.PopExcept(s.mustWait)
 		if !ok {
 			return
 		}
-		s.take(p, next.count)
-		next.granted <- struct{}{}
+		next.granted <- s.take(p, next.count)
 	}
 }

@@ -60,10 +60,11 @@ func TestTurnstileHoldsUpOnlyWhatItMust(t *testing.T) {
 
 func TestManyPlacesAtOnce(t *testing.T) {
 	s := NewSemaphore(1000, 160)
-	large, err := s.AcquireMany(t.Context(), "flood", 1100)
+	large, err := s.AcquireMany(t.Context(), "flood", 50_000)
 	if _, more := s.TryAcquire("flood"); err != nil || more {
 		t.Fatalf("error: %v; the flood got more: %t", err, more)
 	}
+	second, _ := s.AcquireMany(t.Context(), "second flood", 50_000)
 	if _, err := s.AcquireMany(t.Context(), "other", 5); err != nil {
 		t.Fatal(err)
 	}
@@ -71,6 +72,7 @@ func TestManyPlacesAtOnce(t *testing.T) {
 		t.Error("a party with few places cannot use the reserve")
 	}
 	large.Release()
+	second.Release()
 	if s.taken != 6 {
 		t.Errorf("%d places are taken, want 6", s.taken)
 	}

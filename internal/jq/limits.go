@@ -21,7 +21,6 @@ var TimeMax = time.Minute
 const (
 	ExpressionBytes = 16 << 10
 	expressionDepth = 100
-	chainMax        = 500   // operators in a row, as in a + b + c; see CheckCost
 	walkDepth       = 200   // of a value that a program looks at
 	patternBytes    = 1_000 // of a regular expression
 	patternSize     = 5_000 // instructions that it is compiled to

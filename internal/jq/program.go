@@ -96,20 +96,6 @@ func (p *Program) compileExact() *Program {
 	return exact.ForColumns(p.columns, p.lenient)
 }
 
-// CheckCost refuses a new expression that would take too long to compile: gojq's time grows with the square
-// of the operators in a row. [Compile] has no such limit, because it must also read what a store has. A text
-// that is no expression passes.
-func CheckCost(text string) error {
-	if len(text) < 2*chainMax || len(text) > ExpressionBytes {
-		return nil
-	}
-	r := rewriter{conversions: newConversions(), uses: map[string]bool{}}
-	if query, err := gojq.Parse(text); err != nil || r.program(query) != nil || r.chainLength <= chainMax {
-		return nil //nolint:nilerr // Compile reports it
-	}
-	return firn.Errorf(firn.ErrTooLarge, "the jq expression has %d operators in a row; the limit is %d. For a sum, use [a, b, …] | add", r.chainLength, chainMax)
-}
-
 func compile(c compiled) (*Program, error) {
 	p, text, variables := &Program{compiled: c}, c.text, c.variables
 	if len(text) > ExpressionBytes {

@@ -35,8 +35,8 @@ type rewriter struct {
 	uses        map[string]bool // names of variables, and of functions with __, by name/arity
 	parts       int             // of the function being rewritten, without those within it
 	depth       int
-	chain       int               // operators around the part being rewritten
-	chainLength int               // the most there have been
+	chain       int // operators around the part being rewritten
+	cost        Cost
 	reach       map[string]*Reach // of the program's variables
 	named       map[string]*Reach // likewise; see Program.Named
 	inPath      bool              // the part being rewritten may be evaluated as a path
@@ -154,7 +154,7 @@ var operators = map[gojq.Operator]string{
 func (r *rewriter) operator(q *gojq.Query, name string) error {
 	r.chain++
 	defer func() { r.chain-- }()
-	r.chainLength = max(r.chainLength, r.chain)
+	r.cost += Cost(r.chain)
 	r.computes = r.computes || operatorComputes(q)
 	if q.Op == gojq.OpDiv || q.Op == gojq.OpUpdateDiv {
 		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)

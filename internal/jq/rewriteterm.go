@@ -188,7 +188,8 @@ func (r *rewriter) text(t **gojq.Term) error {
 		return nil
 	}
 	var sum *gojq.Query
-	for _, q := range e.Str.Queries {
+	for i, q := range e.Str.Queries {
+		r.cost += Cost(r.chain + i)
 		if q.Term == nil || q.Term.Str == nil || len(q.Term.SuffixList) > 0 || q.Term.Type != gojq.TermTypeString {
 			if err := r.queryIn(q); err != nil {
 				return err

@@ -16,7 +16,7 @@ type Condition struct{ program *jq.Program }
 
 // NewCondition compiles a condition. The error is an ErrInvalid.
 func NewCondition(expression string) (*Condition, error) {
-	program, err := jq.Compile(expression, "$event")
+	program, err := jq.CompileNew(expression, "$event")
 	if err != nil {
 		return nil, err
 	}

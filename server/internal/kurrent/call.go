@@ -35,21 +35,20 @@ func (s asStreams) RegisterService(unary *grpc.ServiceDesc, server any) {
 func (d *Door) call(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
 	ctx, method := stream.Context(), info.FullMethod
 	var meter *usage.Meter
+	bytesMax := smallMessageBytes
 	// Clients make these two calls without credentials.
 	if method != pb.Gossip_Read_FullMethodName && method != pb.ServerFeatures_GetSupportedMethods_FullMethodName {
 		if ctx, err = d.authenticate(ctx, header(ctx, "authorization"), connOf(ctx)); err != nil {
 			return d.status(ctx, method, err)
 		}
-		meter = d.guard.Meter(ctx)
+		meter, bytesMax = d.guard.Meter(ctx), messageBytesMax
 		defer meter.Release()
 	}
 	meter.AddRequests(1)
-	leave, err := d.awaitReceiving(ctx, info)
-	if err != nil {
-		return d.status(ctx, method, err)
+	stream = &callerStream{
+		ServerStream: stream, raw: grpc.ServerTransportStreamFromContext(ctx).(rawStream), ctx: ctx, meter: meter,
+		receiving: d.receiving, bytesMax: bytesMax, isDuplex: info.IsClientStream && info.IsServerStream,
 	}
-	defer leave()
-	stream = &callerStream{ServerStream: stream, ctx: ctx, meter: meter, hasMany: info.IsClientStream, leave: leave, receivingSince: time.Now()}
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		return d.status(ctx, method, d.forwardStream(leader, method, stream))
 	}

@@ -18,7 +18,7 @@ type encoded []byte
 // codec is gRPC's usual one, except that it passes an *encoded through.
 type codec struct{ encoding.CodecV2 }
 
-func newCodec() codec { return codec{encoding.GetCodecV2(proto.Name)} }
+var messageCodec = codec{encoding.GetCodecV2(proto.Name)}
 
 func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	if m, ok := v.(*encoded); ok {
@@ -42,8 +42,11 @@ func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
 	return c.CodecV2.Unmarshal(data, v)
 }
 
-// partsMax bounds the memory of a decoded message, in which a part of two bytes takes about a hundred.
-const partsMax = 64 * firn.AppendEventsMax
+// A part of a message may have two bytes, and takes about partBytes once it is decoded.
+const (
+	partsMax  = 64 * firn.AppendEventsMax
+	partBytes = 100
+)
 
 // countParts counts the nested messages and the elements of lists, up to the first malformed field.
 func countParts(b []byte, message protoreflect.MessageDescriptor, depth int) (parts int) {

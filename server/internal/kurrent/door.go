@@ -64,7 +64,7 @@ type Door struct {
 
 	running   sync.WaitGroup
 	appending *fair.Budget    // see appendingMax
-	receiving *fair.Semaphore // see receivingMax
+	receiving *fair.Semaphore // see receivingKiBMax
 	leaders   leaders
 	consumers consumers
 }
@@ -72,12 +72,12 @@ type Door struct {
 // Serve answers on the listener until Close.
 func Serve(l net.Listener, guard service.Guard, o Options) *Door {
 	d := &Door{guard: guard, lookup: lookup{guard}, o: o, listener: l, appending: fair.NewBudget(appendingMax)}
-	d.receiving = fair.NewSemaphore(receivingMax, receivingReserve)
+	d.receiving = fair.NewSemaphore(receivingKiBMax, receivingReserve)
 	d.stopping, d.stop = context.WithCancel(context.Background())
 	d.grpc = grpc.NewServer(
-		grpc.Creds(handshaken{}), grpc.ForceServerCodecV2(newCodec()), grpc.InTapHandle(withAbort),
+		grpc.Creds(handshaken{}), grpc.ForceServerCodecV2(messageCodec), grpc.InTapHandle(withAbort),
 		grpc.StreamInterceptor(d.call), grpc.UnknownServiceHandler(unimplemented),
-		grpc.MaxRecvMsgSize(messageBytesMax), grpc.MaxHeaderListSize(64<<10), grpc.MaxConcurrentStreams(callsMax),
+		grpc.MaxHeaderListSize(64<<10), grpc.MaxConcurrentStreams(callsMax),
 		grpc.ConnectionTimeout(handshakeTimeout), grpc.NumStreamWorkers(workers), grpc.WaitForHandlers(true),
 		// Windows that adapt cost a ping and its answer for nearly every small request.
 		grpc.StaticStreamWindowSize(windowBytes), grpc.StaticConnWindowSize(8<<20),

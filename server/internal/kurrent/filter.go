@@ -2,6 +2,7 @@ package kurrent
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -75,16 +76,16 @@ func (f *filter) narrow(q *firn.Query) {
 
 // matches tries every name that upcasters have given the event's type, so that a rename
 // changes nothing for a filter: one name must be included, and none excluded.
-func (f *filter) matches(e *firn.Event) (matches bool, err error) {
+func (f *filter) matches(ctx context.Context, e *firn.Event) (matches bool, err error) {
 	if f.byStream {
-		v, err := f.judge(e.Stream)
+		v, err := f.judge(ctx, e.Stream)
 		return v == included, err
 	}
 	for typ := range e.Types() {
 		if planted.Is(planted.RegexKnowsOneName) && f.regex != nil && typ != e.Type {
 			continue
 		}
-		v, err := f.judge(typ)
+		v, err := f.judge(ctx, typ)
 		if err != nil || v == excluded {
 			return false, err
 		}
@@ -93,9 +94,9 @@ func (f *filter) matches(e *firn.Event) (matches bool, err error) {
 	return matches, nil
 }
 
-func (f *filter) judge(name string) (verdict, error) {
+func (f *filter) judge(ctx context.Context, name string) (verdict, error) {
 	if f.regex != nil {
-		return f.regex.judge(name)
+		return f.regex.judge(ctx, name)
 	}
 	if slices.ContainsFunc(f.listed.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
 		return included, nil

@@ -114,7 +114,7 @@ func (l *leaders) connect(address string, o *Options) (*grpc.ClientConn, error) 
 		grpc.WithContextDialer(o.dialLeader), grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: handshakeTimeout}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 10 * time.Second}),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(newCodec())))
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(messageCodec)))
 	if err != nil {
 		return nil, err
 	}

@@ -55,7 +55,7 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 func (p *presenter) has(ctx context.Context, e *firn.Event) (bool, error) {
 	switch {
 	case p.filter != nil:
-		return p.filter.matches(e)
+		return p.filter.matches(ctx, e)
 	case p.index != nil:
 		return p.index.has(e), nil
 	case p.firstOnly:

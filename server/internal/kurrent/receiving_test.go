@@ -26,22 +26,25 @@ func TestLargeAppendsWaitInTheirClient(t *testing.T) {
 	s := newSession(t)
 	data := []byte(`"` + strings.Repeat("x", 60_000) + `"`)
 	var all sync.WaitGroup
-	for i := range 150 {
+	for i := range 2500 {
 		all.Go(func() {
-			events := make([]*pb.ProposedMessage, 16)
-			for j := range events {
-				events[j] = event("T", "")
-				events[j].Data = data
-			}
-			s.equal(s.append(fmt.Sprint(s.name, i), 7, events...), "conflict at 0")
+			e := event("T", "")
+			e.Data = data
+			s.equal(s.append(fmt.Sprint(s.name, i), 7, e), "conflict at 0")
 		})
 	}
 	all.Wait()
 }
 
+func TestStrangersSendOnlySmallMessages(t *testing.T) {
+	s := newSession(t)
+	err := s.conn.Invoke(s.ctx, pb.Gossip_Read_FullMethodName, named(strings.Repeat("x", 5000)), new(pb.Empty))
+	s.fails(err, codes.ResourceExhausted, "the limit is 4096")
+}
+
 func TestSlowClientsKeepNoAppendOut(t *testing.T) {
 	s := newSession(t)
-	for i := range 20 {
+	for i := range 200 {
 		call := must(s.streams.Append(s.ctx))
 		s.equal(call.Send(&pb.AppendReq{Options: expecting(fmt.Sprint(s.name, i), anyState)}), nil)
 	}

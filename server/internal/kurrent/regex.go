@@ -1,12 +1,16 @@
 package kurrent
 
 import (
+	"context"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/dlclark/regexp2"
+
+	"github.com/firndb/firn/internal/fair"
 )
 
 const (
@@ -71,11 +75,19 @@ func dropExclusions(text string) string {
 	})
 }
 
-func (r *nameRegex) judge(name string) (verdict, error) {
+// matching has the process's places for matches, which cannot be interrupted.
+var matching = fair.NewSemaphore(max(1, runtime.GOMAXPROCS(0)-1), 2)
+
+func (r *nameRegex) judge(ctx context.Context, name string) (verdict, error) {
 	v, known := r.verdicts[name]
 	if known {
 		return v, nil
 	}
+	place, err := matching.Acquire(ctx, fair.Of(ctx))
+	if err != nil {
+		return v, err
+	}
+	defer place.Release()
 	matches, err := r.whole.MatchString(name)
 	if matches {
 		v = included

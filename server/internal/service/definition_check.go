@@ -120,6 +120,7 @@ func (df definer) checkTogether(ctx context.Context, e *engine.Engine, by author
 		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
 	}
 	after.model = df.shapes.model(e).next(after.of(command.ClassUpcaster), after.of(command.ClassFold))
+	df.shapes.checked.Store(after.model)
 	after.schemas = df.shapes.schemas.of(e).next(0, after.of(command.ClassSchema))
 	for _, check := range []func() error{after.checkUpcasters, after.checkSchemas, after.checkViews, after.checkDeletedFolds, after.checkConstraints} {
 		if err := check(); err != nil {

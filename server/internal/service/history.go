@@ -89,11 +89,11 @@ func (g Guard) Bisect(ctx context.Context, q firn.BisectQuery) (firn.Bisected, e
 
 // Bisect is [firn.History.Bisect].
 func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisected, err error) {
-	condition, err := history.NewCondition(q.Where)
-	if err != nil {
-		return b, err
-	}
 	err = s.lookAgain(ctx, &q.StateQuery, func(ctx context.Context, l *look) error {
+		condition, err := history.NewCondition(q.Where) // within the caller's turn
+		if err != nil {
+			return err
+		}
 		p, state, err := l.past(ctx, q.At)
 		if err != nil {
 			return err

@@ -48,6 +48,7 @@ type shapeCache struct {
 
 	updating sync.Mutex
 	current  atomic.Pointer[model]
+	checked  atomic.Pointer[model] // of the last change that was checked here, which has compiled its definitions
 }
 
 // of returns the shapes for the engine's definitions.
@@ -82,7 +83,7 @@ func (c *shapeCache) model(e *engine.Engine) *model {
 		}
 		upcasters, _ := e.Definitions(command.ClassUpcaster)
 		folds, _ := e.Definitions(command.ClassFold)
-		made := cmp.Or(held, new(model)).next(upcasters, folds)
+		made := cmp.Or(c.checked.Swap(nil), held, new(model)).next(upcasters, folds)
 		made.tags, made.protections, made.statesAt = e.TagRules(), protections, statesAt
 		if _, latest := e.Protections(); latest == statesAt { // a new fold must not meet an old upcaster
 			c.current.Store(made)

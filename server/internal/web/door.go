@@ -49,7 +49,7 @@ type Door struct {
 func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 	d := &Door{guard: g, metrics: m, o: o.withDefaults()}
 	d.calls, d.bytes = fair.NewBudget(int(d.o.MaxRequests)), fair.NewBudget(int(d.o.MaxBytesInFlight))
-	d.parsed = fair.NewSemaphore(parsedKiBMax, parsedKiBMax/16)
+	d.parsed = fair.NewSemaphore(parsedKiBMax, parsedKiBMax)
 	d.reading, d.cutReads = context.WithCancelCause(context.Background())
 	d.following, d.cutFollowers = context.WithCancelCause(context.Background())
 	d.http = &http.Server{

@@ -39,6 +39,6 @@ func BreakRead(w http.ResponseWriter, accept string, e *firn.Event, n int, end e
 // Occupy counts calls as a user's, with as many parsed bodies as the node allows.
 func (d *Door) Occupy(ctx context.Context, user fair.Party, calls int) (freeParsed func()) {
 	d.calls.Take(user, calls)
-	room, _ := d.parsed.AcquireMany(ctx, user, parsedKiBMax)
+	room, _ := d.parsed.AcquireMany(ctx, user, 3*parsedKiBMax)
 	return room.Release
 }

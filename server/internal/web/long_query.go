@@ -63,6 +63,11 @@ func (d *Door) asGet(a *answer, r *http.Request) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
+	room, err := d.awaitParsing(r.Context(), body)
+	defer room.Release()
+	if err != nil {
+		return nil, err
+	}
 	params, err := (&rest.Call{Request: r, Body: body}).ParamsInBody()
 	if err != nil {
 		return nil, err

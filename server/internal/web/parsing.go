@@ -16,11 +16,12 @@ const (
 	smallBodyBytes = 1 << 10 // a request with no larger body does not wait
 )
 
-// parsedKiB estimates the memory of a call, from parsing its body to its answer.
+// parsedKiB estimates the memory of a call, from parsing its body to its answer. It leaves out copies
+// of the body's text, which the limit on bodies bounds.
 func parsedKiB(body []byte) int {
 	const callBytes, eventBytes = 16 << 10, 512
-	events := min(bytes.Count(body, []byte("{")), firn.AppendEventsMax)
-	return (callBytes + 3*len(body) + events*eventBytes) >> 10
+	events := min(max(bytes.Count(body, []byte("{")), bytes.Count(body, []byte(","))/16), firn.AppendEventsMax)
+	return (callBytes + events*eventBytes) >> 10
 }
 
 // awaitRoom waits until there is memory to parse a body. The caller releases it after the call.

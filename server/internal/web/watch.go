@@ -41,6 +41,11 @@ func (d *Door) sqlInBody(a *answer, c *rest.Call) (q firn.SQLQuery, err error) {
 	if err != nil {
 		return q, err
 	}
+	room, err := d.awaitParsing(c.Request.Context(), body)
+	defer room.Release()
+	if err != nil {
+		return q, err
+	}
 	c.Body = body
 	return c.SQLInBody()
 }
