@@ -53,15 +53,17 @@ func (f constrainingFolds) Invariants(name string) (*snapshot.Declared, unique.B
 	return nil, unique.BuildID{}
 }
 
-func (f constrainingFolds) Rules(category string) constraints.Rules {
-	p, protected := f.model.protections[category]
+func (f constrainingFolds) Rules(category string) constraints.Rules { return f.model.rules(category) }
+
+func (m *model) rules(category string) constraints.Rules {
+	p, protected := m.protections[category]
 	if !protected {
 		return 0
 	}
-	if rules := f.model.only(p.Constrained).stateRules; rules != 0 {
+	if rules := m.only(p.Constrained).stateRules; rules != 0 {
 		return rules
 	}
-	return hashRules(fmt.Append(nil, f.model.statesAt)) // what cannot be read has no version
+	return hashRules(fmt.Append(nil, m.statesAt)) // what cannot be read has no version
 }
 
 // withConstraintIDs identifies what the states and unique values of a fold are computed with.

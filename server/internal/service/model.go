@@ -70,7 +70,7 @@ func (m *model) only(fold string) *shapes {
 func (m *model) newShapes(folds ...*compiled[readFold]) *shapes {
 	joined := m.joined()
 	sh := &shapes{
-		upcasters: joined.registry, unread: joined.unread, any: len(m.upcasters) > 0, tags: m.tags, protections: m.protections,
+		model: m, upcasters: joined.registry, unread: joined.unread, any: len(m.upcasters) > 0, tags: m.tags, protections: m.protections,
 		folds: map[string]*snapshot.Declared{}, byCategory: map[string][]*snapshot.Declared{},
 		versions: map[*snapshot.Declared]firn.FoldVersion{}, exactFolds: map[firn.FoldVersion]bool{},
 	}

@@ -109,7 +109,7 @@ func (df definer) checkSwitch(ctx context.Context, set *definitionsAfter, next *
 	if !exists || storedNumbers(&current) == storedNumbers(next) {
 		return nil
 	}
-	after := set.shapes()
+	after := set.model.all()
 	for info, err := range df.neededSnapshots(ctx, e, &current) {
 		if err != nil {
 			return err

@@ -23,6 +23,7 @@ import (
 // changes, a new one is made.
 type shapes struct {
 	at          firn.Position // of the latest change of a definition
+	model       *model
 	upcasters   *upcaster.Registry
 	tags        *engine.TagRules
 	any         bool // there are upcasters

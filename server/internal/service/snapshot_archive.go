@@ -114,7 +114,7 @@ func (c *archiveCover) step(ctx context.Context) (task.Next, error) {
 	through := max(c.engine.Archive().Through, firn.Position(c.prepared.Load()))
 	for _, category := range batch.categories() {
 		p := c.passes[category]
-		if rules := batch.Rules(category); p == nil || p.rules != rules {
+		if rules := batch.shapes.model.rules(category); p == nil || p.rules != rules {
 			p = &coverPass{rules: rules, ended: through == 0}
 			c.passes[category] = p
 		}
