@@ -1,8 +1,6 @@
-import org.jetbrains.kotlin.gradle.dsl.JvmTarget
-
 plugins {
-    kotlin("jvm") version "2.4.21"
-    kotlin("plugin.spring") version "2.4.21"
+    kotlin("jvm") version "2.5.0"
+    kotlin("plugin.spring") version "2.5.0"
     application
 }
 
@@ -34,13 +32,11 @@ dependencies {
 }
 
 kotlin.compilerOptions {
-    jvmTarget = JvmTarget.JVM_17 // Below 17, the JVM does not know that an interface is sealed.
     javaParameters = true
     allWarningsAsErrors = true
 }
 
-java.targetCompatibility = JavaVersion.VERSION_17
-java.sourceCompatibility = JavaVersion.VERSION_17
+kotlin.jvmToolchain(25)
 
 application.mainClass = "com.example.shop.ShopKt"
 

@@ -12,10 +12,6 @@
   </parent>
   <artifactId>firn-bench</artifactId>
 
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.github.firndb</groupId>
@@ -25,7 +21,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -14,9 +14,8 @@
 
   <properties>
     <module.name>io.github.firndb.axon</module.name>
-    <maven.compiler.release>21</maven.compiler.release>
     <axon.version>5.0.1</axon.version>
-    <spring.version>7.1.0</spring.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencies>
@@ -87,7 +86,7 @@
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
-      <version>3.9.0</version>
+      <version>3.9.1</version>
       <scope>test</scope>
     </dependency>
     <!-- Axon brings an older version than the starter's Jackson 3 needs. In an application, Spring Boot sets it. -->
@@ -100,13 +99,13 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.5.252</version>
+      <version>2.6.260</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
-      <version>7.4.15.Final</version>
+      <version>7.4.18.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -140,7 +139,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <jvm>${java.home}/bin/java</jvm>
           <environmentVariables>
             <AXONIQ_UPDATE_CHECKER_DISABLED>true</AXONIQ_UPDATE_CHECKER_DISABLED>
           </environmentVariables>

@@ -14,11 +14,11 @@
 
   <properties>
     <module.name>io.github.firndb</module.name>
-    <jackson2.version>2.23.0</jackson2.version>
-    <jackson3.version>3.3.0</jackson3.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <!-- That of Spring Boot 3.5.0. Gradle would take a higher one in place of the platform's. -->
     <httpcore.required>5.3.4</httpcore.required>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
   </properties>
 
   <dependencies>
@@ -95,7 +95,7 @@
         </file>
       </activation>
       <properties>
-        <httpcore.required>5.4.4</httpcore.required>
+        <httpcore.required>5.5.1</httpcore.required>
       </properties>
     </profile>
   </profiles>

@@ -15,7 +15,7 @@ import {
   InMemorySpanExporter,
   type ReadableSpan,
   SimpleSpanProcessor,
-} from "@opentelemetry/sdk-trace-base";
+} from "@opentelemetry/sdk-trace";
 import { all } from "./helpers.js";
 
 const exporter = new InMemorySpanExporter();

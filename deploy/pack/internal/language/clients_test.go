@@ -8,7 +8,7 @@ import (
 func TestClientWithoutItsToolMustBeLeftOutByName(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	_, err := ChooseClients("python", "typescript")
-	if want := "cannot build the java client; install Maven and set JAVA_HOME to JDK 21 or later, or add --without java"; err == nil || err.Error() != want {
+	if want := "cannot build the java client; install Maven and set JAVA_HOME to JDK 25 or later, or add --without java"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
 	if chosen, err := ChooseClients("java", "python", "typescript", "java"); err != nil || len(chosen) != 0 {

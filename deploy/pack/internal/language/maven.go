@@ -24,7 +24,7 @@ const mavenGroupDir = "firn-maven/io/github/firndb/"
 var (
 	javaModules   = []string{"firn-client", "firn-spring-boot-starter", "firn-axon"}
 	parentVersion = regexp.MustCompile(`(firn-parent</artifactId>\s*<version>)[^<]*`)
-	java21OrLater = regexp.MustCompile(`Java version: (2[1-9]|[3-9]\d)`)
+	java25OrLater = regexp.MustCompile(`Java version: (2[5-9]|[3-9]\d)`)
 
 	//go:embed server-pom.xml
 	serverPOM string
@@ -35,8 +35,8 @@ var (
 func (r Release) mavenVersion() string { return strings.Replace(r.Version, "-dev.", "-alpha.", 1) }
 
 func checkMaven() error {
-	if about, err := exec.Command("mvn", "--version").Output(); err != nil || !java21OrLater.Match(about) {
-		return errors.New("install Maven and set JAVA_HOME to JDK 21 or later")
+	if about, err := exec.Command("mvn", "--version").Output(); err != nil || !java25OrLater.Match(about) {
+		return errors.New("install Maven and set JAVA_HOME to JDK 25 or later")
 	}
 	return nil
 }

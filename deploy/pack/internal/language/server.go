@@ -65,12 +65,12 @@ type platform struct {
 // javaPlatform has a classifier as os-maven-plugin names it, and the values that activate a Maven profile.
 type javaPlatform struct{ Classifier, Family, Arch string }
 
-// The Linux binaries are static, so they run with any C library. Go 1.26 needs macOS 12.
+// The Linux binaries are static, so they run with any C library. Go 1.27 needs macOS 13.
 var platforms = map[string]platform{
 	"linux/amd64":   {"firn", "linux", "x64", []string{"manylinux2014_x86_64", "manylinux_2_17_x86_64", "musllinux_1_1_x86_64"}, javaPlatform{"linux-x86_64", "linux", "amd64"}},
 	"linux/arm64":   {"firn", "linux", "arm64", []string{"manylinux2014_aarch64", "manylinux_2_17_aarch64", "musllinux_1_1_aarch64"}, javaPlatform{"linux-aarch_64", "linux", "aarch64"}},
-	"darwin/amd64":  {"firn", "darwin", "x64", []string{"macosx_12_0_x86_64"}, javaPlatform{"osx-x86_64", "mac", "x86_64"}},
-	"darwin/arm64":  {"firn", "darwin", "arm64", []string{"macosx_12_0_arm64"}, javaPlatform{"osx-aarch_64", "mac", "aarch64"}},
+	"darwin/amd64":  {"firn", "darwin", "x64", []string{"macosx_13_0_x86_64"}, javaPlatform{"osx-x86_64", "mac", "x86_64"}},
+	"darwin/arm64":  {"firn", "darwin", "arm64", []string{"macosx_13_0_arm64"}, javaPlatform{"osx-aarch_64", "mac", "aarch64"}},
 	"windows/amd64": {"firn.exe", "win32", "x64", []string{"win_amd64"}, javaPlatform{"windows-x86_64", "windows", "amd64"}},
 	"windows/arm64": {"firn.exe", "win32", "arm64", []string{"win_arm64"}, javaPlatform{"windows-aarch_64", "windows", "aarch64"}},
 }

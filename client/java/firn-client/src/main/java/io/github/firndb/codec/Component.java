@@ -10,12 +10,15 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +28,9 @@ record Component(DeclaredType type, boolean nullable, boolean hasDefault) {
   private static final Set<Class<?>> OPTIONALS =
       Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
-  /** Types that promise an order which is not stored. Java 17 lacks two of the classes. */
-  private static final Set<String> ORDERED =
-      Set.of("java.util.LinkedHashSet", "java.util.SequencedSet", "java.util.SequencedMap");
+  /** Types that promise an order which is not stored. */
+  private static final Set<Class<?>> ORDERED =
+      Set.of(LinkedHashSet.class, SequencedSet.class, SequencedMap.class);
 
   static Component of(Member creator, int index) {
     Parameter parameter = ((Executable) creator).getParameters()[index];
@@ -37,7 +40,7 @@ record Component(DeclaredType type, boolean nullable, boolean hasDefault) {
         DeclaredType.of(
             component == null ? parameter.getAnnotatedType() : component.getAnnotatedType());
     for (DeclaredType part : Stream.concat(Stream.of(type), type.contents()).toList()) {
-      if (ORDERED.contains(part.raw().getName())) {
+      if (ORDERED.contains(part.raw())) {
         throw new IllegalArgumentException(
             "the %s in \"%s\" could lose its order; use a List, or a LinkedHashMap for a map"
                 .formatted(part.raw().getSimpleName(), parameter.getName()));

@@ -2,17 +2,11 @@ package io.github.firndb.json;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.math.RoundingMode;
-import java.util.List;
 import java.util.Locale;
 
 /** Writes numbers as the Python client does. */
 final class Numbers {
   private static final int PLAIN_SCALE_MAX = 99;
-
-  /** At a power of two, the nearest decimal may not read back while the next larger one does. */
-  private static final List<RoundingMode> ROUNDINGS =
-      List.of(RoundingMode.HALF_EVEN, RoundingMode.UP);
 
   private Numbers() {}
 
@@ -35,9 +29,8 @@ final class Numbers {
     if (number.doubleValue() == 0) {
       return number.toString();
     }
-    // No two decimals of up to 15 digits are the same double, so such a text is the shortest.
     String usual = number.toString();
-    if (number instanceof Double && usual.length() <= 16 && usual.indexOf('E') < 0) {
+    if (usual.indexOf('E') < 0) {
       return usual;
     }
     BigDecimal digits = shortest(number).stripTrailingZeros();
@@ -48,17 +41,11 @@ final class Numbers {
     return digits.toPlainString() + (digits.scale() > 0 ? "" : ".0");
   }
 
-  /** Avoids Double.toString, whose digits differ between Java 17 and 19. */
+  /** Java writes at least two digits even if one would do: 4.9E-324 for Python's 5e-324. */
   private static BigDecimal shortest(Number number) {
-    BigDecimal exact = new BigDecimal(number.doubleValue());
-    for (int precision = 1; ; precision++) {
-      for (RoundingMode rounding : ROUNDINGS) {
-        BigDecimal digits = exact.round(new MathContext(precision, rounding));
-        double read = number instanceof Float ? digits.floatValue() : digits.doubleValue();
-        if (read == number.doubleValue()) {
-          return digits;
-        }
-      }
-    }
+    BigDecimal digits = new BigDecimal(number.toString());
+    BigDecimal one = digits.round(new MathContext(1));
+    double read = number instanceof Float ? one.floatValue() : one.doubleValue();
+    return read == number.doubleValue() ? one : digits;
   }
 }
