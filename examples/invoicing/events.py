@@ -1,7 +1,7 @@
 """What happens to invoices. definitions/schemas.yaml has the store's rules for the same events."""
 
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from typing import Annotated
 from uuid import UUID
@@ -14,7 +14,7 @@ Money = Annotated[Decimal, Field(gt=0, max_digits=10, decimal_places=2)]
 Text = Annotated[str, Field(min_length=1, max_length=200)]
 Due = Annotated[
     AwareDatetime,
-    Field(ge=datetime(2000, 1, 1, tzinfo=timezone.utc), lt=datetime(2200, 1, 1, tzinfo=timezone.utc)),
+    Field(ge=datetime(2000, 1, 1, tzinfo=UTC), lt=datetime(2200, 1, 1, tzinfo=UTC)),
     BeforeValidator(lambda due: datetime.fromisoformat(str(due))),  # pydantic takes 20300101 for seconds
 ]
 

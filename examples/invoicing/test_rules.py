@@ -1,6 +1,6 @@
 """The decisions, without a server."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from uuid import uuid4
 
@@ -12,7 +12,7 @@ from firn.testing import given
 
 STREAM = "invoice-acme-1"
 LINES = [Line(article="seeds", quantity=3, price=Decimal("0.10"))]
-ORDER = Order(customer="Café Möwe", due=datetime(2027, 3, 1, tzinfo=timezone.utc), lines=LINES)
+ORDER = Order(customer="Café Möwe", due=datetime(2027, 3, 1, tzinfo=UTC), lines=LINES)
 ISSUED = NewEvent(STREAM, InvoiceIssued(uuid4(), 1, ORDER))
 DEPOSIT, REST = PaymentReceived("a", Decimal("0.10")), PaymentReceived("b", Decimal("0.20"))
 

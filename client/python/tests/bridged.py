@@ -41,7 +41,7 @@ class Bridged:
         self.run(self.db.work(group, lambda delivery: asyncio.to_thread(handler, delivery), **options))
 
     @contextmanager
-    def with_token(self, token: str) -> Iterator["Bridged"]:
+    def with_token(self, token: str) -> Iterator[Bridged]:
         other = object.__new__(Bridged)
         other.db, other.loop = self.db.with_token(token), self.loop
         yield other

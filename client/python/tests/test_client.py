@@ -1,7 +1,7 @@
 """What the shared scenarios leave out."""
 
 import asyncio
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta, timezone
 from decimal import Decimal
 from typing import Any
 from uuid import uuid4
@@ -120,7 +120,7 @@ def test_declarations_change_only_what_differs(db: Firn) -> None:
 
 
 def test_schedules_and_limits(db: Firn) -> None:
-    due = datetime(2100, 1, 1, tzinfo=timezone.utc)
+    due = datetime(2100, 1, 1, tzinfo=UTC)
     db.append(firn.SetSchedule("later/1", timedelta(days=14), [NewEvent("later-1", "A")]))
     db.append(firn.MoveSchedule("later/1", due))
     assert [(s.key, s.due) for s in db.schedules(prefix="later/")] == [("later/1", due)]
@@ -209,6 +209,6 @@ def test_rows_have_the_elapsed_time(db: Firn) -> None:
 
 
 def test_a_state_of_the_events_that_had_occurred(db: Firn, name: str) -> None:
-    march = datetime(2020, 3, 1, tzinfo=timezone.utc)
+    march = datetime(2020, 3, 1, tzinfo=UTC)
     db.append(NewEvent(name, "Set", {"a": 1}), NewEvent(name, "Set", {"b": 2}, occurred=march))
     assert db.state(name, at=march, occurred=True).state == {"b": 2}

@@ -4,7 +4,7 @@ import subprocess
 import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field, make_dataclass
-from datetime import date, datetime, timedelta, timezone, tzinfo
+from datetime import UTC, date, datetime, timedelta, timezone, tzinfo
 from decimal import Decimal
 from enum import Enum, IntEnum
 from typing import Annotated, Any, Literal, NewType
@@ -12,7 +12,6 @@ from uuid import UUID, uuid4
 
 import pydantic
 import pytest
-from typing_extensions import TypeAliasType
 
 import firn
 from firn import NewEvent
@@ -20,7 +19,7 @@ from firn._parts import encode
 from firn.testing import given
 
 Sku = NewType("Sku", str)
-Amounts = TypeAliasType("Amounts", list[Decimal])
+type Amounts = list[Decimal]
 NOON = datetime(2026, 3, 1, 12, 0, 0, 500, timezone(timedelta(hours=2)))
 LONG = Decimal("12345678901234567890.10")
 
@@ -36,7 +35,7 @@ class Size(IntEnum):
 @dataclass(frozen=True)
 class Line:
     price: Decimal
-    parts: "list[Line]" = field(default_factory=list)
+    parts: list[Line] = field(default_factory=list)
 
 
 class Address(pydantic.BaseModel):
@@ -86,7 +85,7 @@ def kind(request: pytest.FixtureRequest) -> str:
         (float, 0.1, "0.1"),
         (int, 10**30, "1" + "0" * 30),
         (bool, True, "true"),
-        (datetime, NOON.astimezone(timezone.utc), '"2026-03-01T10:00:00.000500Z"'),
+        (datetime, NOON.astimezone(UTC), '"2026-03-01T10:00:00.000500Z"'),
         (date, date(2026, 3, 1), '"2026-03-01"'),
         (UUID, UUID(int=1), '"00000000-0000-0000-0000-000000000001"'),
         (Colour, Colour.RED, '"red"'),

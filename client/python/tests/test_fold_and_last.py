@@ -1,7 +1,7 @@
 """Decisions that start from a declared fold or from the last event."""
 
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, assert_type
 
 import httpx
 import pydantic
@@ -9,7 +9,6 @@ import pytest
 from cluster import until
 from commands import command
 from mocks import mocked
-from typing_extensions import assert_type
 
 import firn
 from firn import Decider, Firn, Fold, NewEvent, Query, Revision

@@ -3,24 +3,23 @@
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import date, datetime, timezone
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, assert_type
 from uuid import UUID
 
 import generated
 import pytest
 from generated import Constraints, Folds, Money, OrdersFromRow, Placed, orders_from, summary
 from pydantic import BaseModel
-from typing_extensions import assert_type
 
 import firn
 from firn import AsyncFirn, ConstraintError, DecodeError, Firn, NewEvent, Statement
 from firn.testing import binary, start_firn
 
 DEFINITIONS = Path(__file__).parents[2] / "scenarios" / "types"
-AT = datetime(2026, 3, 1, 12, tzinfo=timezone.utc)
+AT = datetime(2026, 3, 1, 12, tzinfo=UTC)
 PLACED = Placed(
     id=UUID(int=1),
     from_="ann",

@@ -1,20 +1,19 @@
 """A model's own settings, serializers and validators hold. Pydantic's JSON is the reference."""
 
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, TypedDict
 
 import pydantic
 import pytest
 from pydantic import BaseModel, BeforeValidator, PlainSerializer, SecretStr
 from test_codec import LONG, holder, read, stored
-from typing_extensions import TypedDict
 
 import firn
 
-NOON = datetime(2026, 3, 1, 12, tzinfo=timezone.utc)
+NOON = datetime(2026, 3, 1, 12, tzinfo=UTC)
 
 
 class Open(BaseModel, extra="allow"):
@@ -174,7 +173,7 @@ class Rate(Enum):
 
 class Tree(BaseModel):
     type: Literal["tree"] = "tree"
-    default: "list[Annotated[Tree | Leaf, pydantic.Field(discriminator='type')]]"
+    default: list[Annotated[Tree | Leaf, pydantic.Field(discriminator="type")]]
 
 
 class Leaf(BaseModel):

@@ -2,7 +2,7 @@
 
 import threading
 from dataclasses import dataclass, replace
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -10,7 +10,7 @@ import pytest
 import firn
 from firn import Cron, Every, Firn, NewEvent, SetSchedule
 
-START = datetime(2020, 1, 1, microsecond=7, tzinfo=timezone.utc)
+START = datetime(2020, 1, 1, microsecond=7, tzinfo=UTC)
 
 
 @firn.event("Ticked", schema=2)

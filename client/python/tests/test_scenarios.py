@@ -24,7 +24,7 @@ from scenarios_typed import TypedCalls
 
 import firn
 from firn._ids import command_uuid, schedule_id
-from firn._json import parse_duration, parse_time
+from firn._json import parse_duration
 from firn.testing import AsyncFirnServer, FirnServer, binary
 
 FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
@@ -41,7 +41,7 @@ def query(source: Any) -> Any:
 
 
 def timing(change: Any) -> Any:
-    until = parse_time(change["until"]) if "until" in change else None
+    until = datetime.fromisoformat(change["until"]) if "until" in change else None
     series = {"start": change.get("due"), "until": until, "catch_up": change.get("catch_up", "once")}
     if "cron" in change:
         return firn.Cron(change["cron"], change["time_zone"], **series)
@@ -92,7 +92,7 @@ def assert_matches(got: Any, want: Any) -> None:
         for pair in zip(got, want, strict=True):
             assert_matches(*pair)
     elif isinstance(got, datetime) and isinstance(want, str):
-        assert got == parse_time(want)
+        assert got == datetime.fromisoformat(want)
     elif isinstance(got, Decimal) and isinstance(want, str):
         assert got == Decimal(want)
     elif isinstance(got, timedelta):

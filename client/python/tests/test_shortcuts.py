@@ -2,7 +2,7 @@
 
 import pickle
 from dataclasses import asdict, dataclass, field, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -69,7 +69,7 @@ def test_fields_keep_the_order_of_the_class() -> None:
 
 @pytest.mark.parametrize("extra", [{}, {"from_a_later_release": 1}])
 def test_an_event_is_what_its_constructor_makes(extra: dict[str, int]) -> None:
-    id, time = uuid4(), datetime(2026, 3, 1, 12, 0, 0, 500000, timezone.utc)
+    id, time = uuid4(), datetime(2026, 3, 1, 12, 0, 0, 500000, UTC)
     stored = {"tags": ["t"], "time": "2026-03-01T12:00:00.5Z", "id": str(id), "position": 2, "revision": 1}
     parsed = parse_event(stored | {"stream": "a-1", "type": "A", "data": {"n": 1}} | extra)
     made = firn.Event("a-1", "A", {"n": 1}, firn.Revision(1), firn.Position(2), id, time, ("t",))

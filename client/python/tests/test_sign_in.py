@@ -71,7 +71,7 @@ class Reader:
         self.attempts: set[int] = set()
         self.ended = Future[BaseException | None]()
 
-    def start(self, read: Callable[..., None], *args: object) -> "Reader":
+    def start(self, read: Callable[..., None], *args: object) -> Reader:
         def run() -> None:
             try:
                 read(self, *args)

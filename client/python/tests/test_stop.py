@@ -77,7 +77,7 @@ def test_asyncio_event_and_cancellation(url: str, name: str) -> None:
         async with firn.AsyncFirn(url) as db:
             stopped, cancelled = db.follow(name, stop=stop), db.follow(name, stop=stop)
             assert await anext(stopped) == await anext(cancelled)
-            with pytest.raises(asyncio.TimeoutError):
+            with pytest.raises(TimeoutError):
                 await asyncio.wait_for(anext(cancelled), 0.05)
             asyncio.get_running_loop().call_later(0.05, stop.set)
             assert [item async for item in stopped] == []

@@ -3,12 +3,11 @@
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from decimal import Decimal
-from typing import Any
+from typing import Any, assert_never, assert_type
 
 import httpx
 import pydantic
 import pytest
-from typing_extensions import assert_never, assert_type
 from workers import work
 
 import firn

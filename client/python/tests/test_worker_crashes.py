@@ -18,7 +18,7 @@ LEASE = timedelta(seconds=1)
 
 
 @contextmanager
-def worker(mode: str, urls: list[str], group: str, notes: Path) -> "Iterator[subprocess.Popen[bytes]]":
+def worker(mode: str, urls: list[str], group: str, notes: Path) -> Iterator[subprocess.Popen[bytes]]:
     notes.touch()
     program = Path(__file__).with_name("crashing_worker.py")
     with subprocess.Popen([sys.executable, program, mode, ",".join(urls), group, notes]) as process:

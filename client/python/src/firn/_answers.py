@@ -33,7 +33,7 @@ def parse_answer(text: bytes, field: str = "", depth: int = 0) -> Any:
     """Raises ValueError if the text is not an answer."""
     try:
         return loads(text)
-    except (JSONDecodeError, UnicodeDecodeError):
+    except JSONDecodeError, UnicodeDecodeError:
         raise
     except RecursionError:
         reason = "it is nested too deeply; flatten it, or see sys.setrecursionlimit"

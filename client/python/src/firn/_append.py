@@ -9,7 +9,7 @@ from uuid import UUID
 from ._check_types import warn_of_types
 from ._effects import Operation
 from ._ids import command_uuid, derive_id, parse_node_uuid
-from ._json import Json, parse_node_time
+from ._json import Json
 from ._origin import current_origin
 from ._parts import NewEvent, Part, encode
 from ._points import Position, Revision
@@ -94,7 +94,7 @@ def _send(session: Session, body: Json, command: UUID, mark: Json) -> Operation[
         warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(
         Position(answer["position"]),
-        parse_node_time(answer["time"]) if "time" in answer else None,
+        datetime.fromisoformat(answer["time"]) if "time" in answer else None,
         answer["repeated"],
         {
             write["stream"]: Written(

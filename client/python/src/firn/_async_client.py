@@ -4,11 +4,10 @@ import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Sequence
 from copy import copy
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec
+from typing import Any, Concatenate, TypeForm
 from uuid import UUID
 
 import anyio
-from typing_extensions import TypeForm, TypeVar
 
 from . import (
     _append,
@@ -41,36 +40,32 @@ from .projection import AsyncDatabase, Projection
 from .projection._host import Tasks
 from .projection._runner import Runner
 
-P = ParamSpec("P")
-T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
-E = TypeVar("E", default=Any)
 
-
-def _method(
+def _method[**P, T = Any](
     operation: Callable[Concatenate[Session, P], Operation[T]],
-) -> Callable[Concatenate["AsyncFirn", P], Coroutine[Any, Any, T]]:
+) -> Callable[Concatenate[AsyncFirn, P], Coroutine[Any, Any, T]]:
     @wraps(operation)
-    async def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> T:
+    async def method(self: AsyncFirn, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return await Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
 
     return method
 
 
-def _iterator(
+def _iterator[**P, T = Any](
     iteration: Callable[Concatenate[Session, P], Iteration[T]],
-) -> Callable[Concatenate["AsyncFirn", P], AsyncGenerator[T, None]]:
+) -> Callable[Concatenate[AsyncFirn, P], AsyncGenerator[T]]:
     @wraps(iteration)
-    def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncGenerator[T, None]:
+    def method(self: AsyncFirn, /, *args: P.args, **kwargs: P.kwargs) -> AsyncGenerator[T]:
         return Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
 
     return method
 
 
-def _reader(
+def _reader[**P, T = Any](
     read: Callable[Concatenate[Session, P], ReadSteps[T]],
-) -> Callable[Concatenate["AsyncFirn", P], AsyncReading[T]]:
+) -> Callable[Concatenate[AsyncFirn, P], AsyncReading[T]]:
     @wraps(read)
-    def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncReading[T]:
+    def method(self: AsyncFirn, /, *args: P.args, **kwargs: P.kwargs) -> AsyncReading[T]:
         return AsyncReading(
             read(self._session.for_operation(), *args, **kwargs), Driver(self._connections).drive
         )
@@ -101,7 +96,7 @@ class AsyncFirn:
         self._connections = new_connections(tls_context(tls_ca, tls_cert, tls_key))
         self._owns_connections = True
 
-    def with_token(self, token: str | TokenFunction) -> "AsyncFirn":
+    def with_token(self, token: str | TokenFunction) -> AsyncFirn:
         """Returns a client for another user. It borrows this one's connections, and needs no closing."""
         other = copy(self)
         other._session = self._session.with_token(token)
@@ -137,7 +132,7 @@ class AsyncFirn:
     outstanding = _method(_outstanding.outstanding)
     redeliver = _method(_redeliver.redeliver)
 
-    async def work(
+    async def work[E = Any](
         self,
         group: str,
         handler: Callable[[Delivery[E]], Awaitable[object]],
@@ -173,13 +168,15 @@ class AsyncFirn:
         for slot in slots:
             slot.result()
 
-    async def project(
+    async def project[T = Any](
         self, projection: Projection[T], database: AsyncDatabase[T], *, stop: asyncio.Event | None = None
     ) -> None:
         """Like Firn.project, until `stop` is set or the task is cancelled. Handlers and setup are async."""
         await Runner(Tasks(self._connections), self._session, projection, database, stop).run()
 
-    async def rebuild_projection(self, projection: Projection[T], database: AsyncDatabase[T]) -> None:
+    async def rebuild_projection[T = Any](
+        self, projection: Projection[T], database: AsyncDatabase[T]
+    ) -> None:
         """Like Firn.rebuild_projection."""
         await Runner(Tasks(self._connections), self._session, projection, database, rebuilds=True).run()
 
@@ -189,7 +186,7 @@ class AsyncFirn:
         await close_dropped(self._connections.close())
         await asyncio.sleep(0)  # the event loop closes the sockets in its next round
 
-    async def __aenter__(self) -> "AsyncFirn":
+    async def __aenter__(self) -> AsyncFirn:
         return self
 
     async def __aexit__(self, *_: object) -> None:

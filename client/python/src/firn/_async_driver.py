@@ -4,7 +4,7 @@ import asyncio
 import ssl
 from collections.abc import AsyncGenerator, Generator
 from contextvars import Context
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 
@@ -31,8 +31,6 @@ from ._httpx import AsyncHttpxConnection
 from ._queues import Place
 from ._signals import TaskSignal
 from ._stop import Stop, cancelled_by, checked_stop, is_set
-
-T = TypeVar("T")
 
 Connection = AsyncDirectConnection | AsyncHttpxConnection
 
@@ -73,7 +71,7 @@ class Driver:
     def __init__(self, connections: Connections[Connection]) -> None:
         self._connections = connections
 
-    async def run(self, operation: Operation[T]) -> T:
+    async def run[T](self, operation: Operation[T]) -> T:
         try:
             step = next(operation)
             while True:
@@ -90,7 +88,7 @@ class Driver:
         finally:
             await self._close(operation)
 
-    async def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T, None]:
+    async def drive[T](self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T]:
         try:
             step = next(steps)
             while True:

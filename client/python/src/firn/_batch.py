@@ -32,7 +32,7 @@ RELEASE: Json = {"outcome": "release"}
 class Held:
     """A delivery in a batch."""
 
-    batch: "Batch"
+    batch: Batch
     delivery: Json
     event: Event
     outcome: Json | BaseException  # RELEASE until its handler has ended
@@ -120,7 +120,7 @@ class Batch:
 
     # For the slot.
 
-    def start_job(self, start: "Callable[[Batch], Any]") -> None:
+    def start_job(self, start: Callable[[Batch], Any]) -> None:
         with self._claims.lock:  # another batch may need the job as soon as a handler runs
             self.job = start(self)
 

@@ -3,11 +3,9 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, is_dataclass
 from types import UnionType
-from typing import Any, ClassVar, Literal, Protocol, TypeVar, get_args
+from typing import Any, ClassVar, Literal, Protocol, get_args
 
 from ._pydantic import is_pydantic
-
-C = TypeVar("C", bound=type)
 
 _ATTRIBUTE = "__firn_event__"
 
@@ -34,7 +32,9 @@ class Declaration:
     ignores_extra: bool
 
 
-def event(type: str, *, schema: int = 1, extra: Literal["forbid", "ignore"] = "forbid") -> Callable[[C], C]:
+def event[C: type](
+    type: str, *, schema: int = 1, extra: Literal["forbid", "ignore"] = "forbid"
+) -> Callable[[C], C]:
     """Declares a dataclass or a pydantic model as the data of an event type in a schema version.
 
     Reading a field that the class lacks is an error, unless `extra` is "ignore".

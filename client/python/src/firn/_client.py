@@ -6,10 +6,8 @@ from concurrent import futures
 from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
-from typing import Any, Concatenate, ParamSpec
+from typing import Any, Concatenate, TypeForm
 from uuid import UUID
-
-from typing_extensions import TypeForm, TypeVar
 
 from . import (
     _append,
@@ -42,36 +40,32 @@ from .projection import Database, Projection
 from .projection._host import Threads, block_on
 from .projection._runner import Runner
 
-P = ParamSpec("P")
-T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
-E = TypeVar("E", default=Any)
 
-
-def _method(
+def _method[**P, T = Any](
     operation: Callable[Concatenate[Session, P], Operation[T]],
-) -> Callable[Concatenate["Firn", P], T]:
+) -> Callable[Concatenate[Firn, P], T]:
     @wraps(operation)
-    def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> T:
+    def method(self: Firn, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
 
     return method
 
 
-def _iterator(
+def _iterator[**P, T = Any](
     iteration: Callable[Concatenate[Session, P], Iteration[T]],
-) -> Callable[Concatenate["Firn", P], Generator[T, None, None]]:
+) -> Callable[Concatenate[Firn, P], Generator[T]]:
     @wraps(iteration)
-    def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
+    def method(self: Firn, /, *args: P.args, **kwargs: P.kwargs) -> Generator[T]:
         return Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
 
     return method
 
 
-def _reader(
+def _reader[**P, T = Any](
     read: Callable[Concatenate[Session, P], ReadSteps[T]],
-) -> Callable[Concatenate["Firn", P], Reading[T]]:
+) -> Callable[Concatenate[Firn, P], Reading[T]]:
     @wraps(read)
-    def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Reading[T]:
+    def method(self: Firn, /, *args: P.args, **kwargs: P.kwargs) -> Reading[T]:
         return Reading(read(self._session.for_operation(), *args, **kwargs), Driver(self._connections).drive)
 
     return method
@@ -105,7 +99,7 @@ class Firn:
         self._connections = new_connections(tls_context(tls_ca, tls_cert, tls_key))
         self._owns_connections = True
 
-    def with_token(self, token: str | Callable[[], str]) -> "Firn":
+    def with_token(self, token: str | Callable[[], str]) -> Firn:
         """Returns a client for another user. It borrows this one's connections, and needs no closing."""
         other = copy(self)
         other._session = self._session.with_token(token)
@@ -141,7 +135,7 @@ class Firn:
     outstanding = _method(_outstanding.outstanding)
     redeliver = _method(_redeliver.redeliver)
 
-    def work(
+    def work[E = Any](
         self,
         group: str,
         handler: Callable[[Delivery[E]], object],
@@ -186,7 +180,7 @@ class Firn:
         for slot in slots:
             slot.result()
 
-    def project(
+    def project[T = Any](
         self, projection: Projection[T], database: Database[T], *, stop: threading.Event | None = None
     ) -> None:
         """Keeps a projection's tables up to date, until `stop` is set or Ctrl-C is pressed.
@@ -197,7 +191,7 @@ class Firn:
         """
         block_on(Runner(Threads(self._connections), self._session, projection, database, stop).run())
 
-    def rebuild_projection(self, projection: Projection[T], database: Database[T]) -> None:
+    def rebuild_projection[T = Any](self, projection: Projection[T], database: Database[T]) -> None:
         """Builds a projection's tables again from the first event, and returns once they serve."""
         block_on(Runner(Threads(self._connections), self._session, projection, database, rebuilds=True).run())
 
@@ -206,7 +200,7 @@ class Firn:
             return
         close_dropped(self._connections.close())
 
-    def __enter__(self) -> "Firn":
+    def __enter__(self) -> Firn:
         return self
 
     def __exit__(self, *_: object) -> None:

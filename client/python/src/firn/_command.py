@@ -212,6 +212,6 @@ def _selects_one_of(session: Session, selection: Json, events: list[Event]) -> O
     params = selection | {"from": format_point(events[0].position)}
     try:
         page = yield from session.get("events", **params, limit=1)
-    except (errors.NotFoundError, errors.DeletedError, errors.TombstonedError):
+    except errors.NotFoundError, errors.DeletedError, errors.TombstonedError:
         return False
     return any(event["position"] <= events[-1].position for event in page["events"])

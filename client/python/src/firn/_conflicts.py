@@ -1,7 +1,7 @@
 """Guards a decision's append against events of some types, instead of against any new event."""
 
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from . import errors
 from ._classes import Types, type_names
@@ -13,8 +13,6 @@ from ._parts import Check, Unless
 from ._points import Position, Revision
 from ._session import Session
 from ._typed import EventClasses
-
-S = TypeVar("S")
 
 
 def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] | Fold, last: bool) -> Query:
@@ -33,7 +31,7 @@ def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] 
     return Query(types=names)
 
 
-def load_narrowed(
+def load_narrowed[S](
     session: Session, stream: str, conflicts: Query, load: Operation[Loaded[S]]
 ) -> Operation[Loaded[S]]:
     """Replaces the exact revision by conditions, unless the state has no event or events expire."""
@@ -54,7 +52,7 @@ def _may_miss_events(session: Session, stream: str) -> Operation[bool]:
     """A condition would miss an event that a retention policy hides at once."""
     try:
         info = yield from session.get("stream", stream=stream)
-    except (errors.NotFoundError, errors.DeletedError):
+    except errors.NotFoundError, errors.DeletedError:
         return True
     return bool(info.get("expires"))
 

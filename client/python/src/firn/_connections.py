@@ -4,7 +4,7 @@ import os
 import threading
 from collections import defaultdict
 from collections.abc import Callable
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 from urllib.request import getproxies
 from weakref import WeakSet
 
@@ -28,14 +28,12 @@ class Connection(Protocol):
         """Makes new connections prefer the host's other IP addresses."""
 
 
-C = TypeVar("C", bound=Connection)
-
 _IDLE_MAX = 64  # for each address
 
-_pools: "WeakSet[Pool[Any]]" = WeakSet()
+_pools: WeakSet[Pool[Any]] = WeakSet()
 # One entry for each fork. A child neither closes nor finalizes these pools: that could end the
 # parent's TLS sessions, or take sockets out of the selector that both processes share.
-_inherited: "list[list[Pool[Any]]]" = []
+_inherited: list[list[Pool[Any]]] = []
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=lambda: _inherited.append(list(_pools)))
@@ -46,7 +44,7 @@ def process() -> tuple[int, int]:
     return os.getpid(), len(_inherited)
 
 
-class Pool(Generic[C]):
+class Pool[C: Connection]:
     """What one process has of a client, including all locks."""
 
     def __init__(self, new_signal: Callable[[], Signal], spawn: Spawn) -> None:
@@ -114,7 +112,7 @@ class Pool(Generic[C]):
                 self.dropped.append(connection)
 
 
-class Connections(Generic[C]):
+class Connections[C: Connection]:
     """`through_httpx` is told whether its connection may use the environment's proxies."""
 
     def __init__(

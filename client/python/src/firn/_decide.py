@@ -4,7 +4,6 @@ import random
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from time import monotonic
-from typing import TypeVar
 from uuid import UUID
 
 from . import errors
@@ -24,10 +23,8 @@ from ._queues import Place
 from ._session import Session
 from ._warnings import FirnWarning, warn
 
-S = TypeVar("S")
 
-
-def decide(
+def decide[S](
     session: Session,
     target: str | Query,
     decider: Decider[S] | Fold[S],
@@ -80,7 +77,7 @@ def decide(
     def decide_before(position: Position) -> Operation[list[Part]]:
         try:
             loaded = yield from load(format_point(Position(position - 1)))
-        except (Overtaken, errors.ProgramError, errors.TombstonedError):
+        except Overtaken, errors.ProgramError, errors.TombstonedError:
             return []
         try:
             on_partial = decider.on_partial if loaded.partial else None
@@ -155,7 +152,7 @@ def decide(
             last_unknown = True
         except (errors.ConflictError, errors.OtherHistoryError) as error:
             conflict, previous = error, loaded.position
-        except (errors.IdReusedError, errors.PartialRepeatError):
+        except errors.IdReusedError, errors.PartialRepeatError:
             if first := (yield from earlier()):  # a copy was faster
                 return replace(first, partial=loaded.partial)
             raise
@@ -193,7 +190,7 @@ def _pause(attempt: int, began: float) -> Sleep:
     return Sleep(random.uniform(0, min((monotonic() - began) * 2 ** min(attempt - 1, 10), 1)))
 
 
-def _is_foreign(conflict: errors.FirnError, loaded: Loaded[S]) -> bool:
+def _is_foreign[S](conflict: errors.FirnError, loaded: Loaded[S]) -> bool:
     """Reports whether a condition of the decision's own has failed, which no retry would cure."""
     assert isinstance(conflict, errors.ConflictError)
     guards = (loaded.guard, *loaded.conditions)

@@ -51,7 +51,7 @@ class DecidedTwice:
 def pair_up(first: list[Part], second: list[Part]) -> list[DecidedTwice]:
     """Returns nothing if the calls differ in their number of events."""
     a, b = ([part for part in parts if isinstance(part, NewEvent)] for parts in (first, second))
-    return list(map(DecidedTwice, a, b)) if len(a) == len(b) else []
+    return list(map(DecidedTwice, a, b, strict=True)) if len(a) == len(b) else []
 
 
 def _place(event: Event | NewEvent) -> tuple[str, str, str]:

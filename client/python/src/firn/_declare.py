@@ -66,7 +66,7 @@ def _declare(session: Session, kind: str, name: str, source: Source) -> Operatio
             current = yield from session.get(path)
             if current["source"] == text:
                 return _Declared(int(current["version"]))
-        except (errors.NotFoundError, errors.DeletedError):
+        except errors.NotFoundError, errors.DeletedError:
             pass
         history = yield from _history(session, path)
         *earlier, latest = history.get("definitions") or [{"source": ""}]

@@ -12,7 +12,7 @@ from decimal import Decimal
 from enum import Enum
 from functools import cache, lru_cache, partial
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Literal, TypeAliasType, get_args, get_origin, get_type_hints
 
 from . import _pydantic
 from ._classes import is_record
@@ -55,13 +55,13 @@ def decode_state(annotation: Any, data: Any) -> Any:
 
 def alternatives(annotation: Any) -> list[Any]:
     """Returns the members of a union, or the one type, without aliases."""
-    if get_origin(annotation) in (Union, UnionType):
+    if isinstance(annotation, UnionType):
         return [one for member in get_args(annotation) for one in alternatives(member)]
     if get_origin(annotation) is Annotated:
         return alternatives(get_args(annotation)[0])
     if hasattr(annotation, "__supertype__"):  # a NewType
         return alternatives(annotation.__supertype__)
-    if type(annotation).__name__ == "TypeAliasType":  # of typing or of typing_extensions
+    if isinstance(annotation, TypeAliasType):
         return alternatives(annotation.__value__)
     return [NoneType if annotation is None else annotation]
 
@@ -131,8 +131,6 @@ def _single(annotation: Any, rules: _Rules) -> Decoder:
         return partial(_model, origin, rules)
     if isinstance(origin, type) and is_dataclass(origin):
         return _dataclass(origin, rules)
-    if isinstance(origin, str):
-        return partial(_refuse, f': Python 3.10 cannot resolve list["{origin}"]; quote the whole annotation')
     return partial(_refuse, f" has the type {annotation!r}, which Firn cannot read from JSON")
 
 

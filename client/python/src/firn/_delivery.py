@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Generic
+from typing import Any
 
-from ._events import E, Event
+from ._events import Event
 from ._json import Json, format_duration, present
 from ._session import log
 
@@ -13,7 +13,7 @@ _DELAY_SECONDS_MAX = 24 * 3600  # a node refuses a longer one
 
 
 @dataclass(frozen=True)
-class Delivery(Generic[E]):
+class Delivery[E = Any]:
     """An event for a handler. It may come again, with the same id. `attempt` counts from 1."""
 
     event: Event[E]

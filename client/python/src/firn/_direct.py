@@ -92,7 +92,7 @@ class DirectConnection:
             else:  # the time limit is for each piece
                 for start in range(0, len(data), READ_BYTES):
                     self._socket.sendall(data[start : start + READ_BYTES])
-        except (ConnectionError, ssl.SSLError):
+        except ConnectionError, ssl.SSLError:
             return False
         return True
 

@@ -5,7 +5,7 @@ import threading
 import time
 from collections.abc import Generator
 from concurrent import futures
-from typing import Any, TypeVar
+from typing import Any
 
 import httpx
 
@@ -32,8 +32,6 @@ from ._httpx import HttpxConnection
 from ._queues import Place
 from ._signals import ThreadSignal
 from ._stop import Stop, checked_stop, is_set, wait_for_job
-
-T = TypeVar("T")
 
 Connection = DirectConnection | HttpxConnection
 
@@ -78,7 +76,7 @@ class Driver:
     def __init__(self, connections: Connections[Connection]) -> None:
         self._connections = connections
 
-    def run(self, operation: Operation[T]) -> T:
+    def run[T](self, operation: Operation[T]) -> T:
         try:
             step = next(operation)
             while True:
@@ -95,7 +93,7 @@ class Driver:
         finally:
             self._close(operation)
 
-    def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> Generator[T, None, None]:
+    def drive[T](self, steps: Generator[Effect | Emit[T], Any, object]) -> Generator[T]:
         try:
             step = next(steps)
             while True:

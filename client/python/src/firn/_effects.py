@@ -5,13 +5,11 @@ Firn and AsyncFirn only carry out these effects, so both share all other logic.
 
 from collections.abc import Generator, Iterable
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ._http import Request
 from ._signals import Signal
 from ._stop import Stop
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -79,7 +77,7 @@ class Wait:
 class Launch:
     """Starts another operation, and gives a signal that is set at its end."""
 
-    operation: "Operation[None]"
+    operation: Operation[None]
 
 
 @dataclass
@@ -90,7 +88,7 @@ class StopOn:
 
 
 @dataclass
-class Emit(Generic[T]):
+class Emit[T]:
     """Hands items to the caller's loop, one by one. It takes each only when the caller asks."""
 
     items: Iterable[T]
@@ -109,5 +107,5 @@ Effect = (
     | Launch
     | StopOn
 )
-Operation = Generator[Effect, Any, T]
-Iteration = Generator[Effect | Emit[T], Any, None]
+type Operation[T] = Generator[Effect, Any, T]
+type Iteration[T] = Generator[Effect | Emit[T], Any]

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import MISSING, fields
-from datetime import date, datetime, timezone
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
@@ -170,5 +170,5 @@ def _same(given: object, read: object) -> bool:
     if isinstance(given, float):  # also 0.5, which happens to equal its Decimal
         return isinstance(read, float) and given == read
     if isinstance(given, datetime):  # in the hour that clocks repeat, it equals no time of another zone
-        return given.astimezone(timezone.utc) == read
+        return given.astimezone(UTC) == read
     return given == read

@@ -7,7 +7,7 @@ from uuid import UUID
 
 from ._effects import Emit, Iteration, Operation
 from ._ids import command_uuid
-from ._json import Json, parse_time, present
+from ._json import Json, present
 from ._points import Position
 from ._session import Call, Session
 from .errors import UnknownError
@@ -130,7 +130,7 @@ def erasures(session: Session, *, page_size: int = 1000) -> Iteration[Erasure]:
 
 def _parse(item: Json) -> Erasure:
     def time(of: Json, name: str) -> datetime | None:
-        return parse_time(of[name]) if name in of else None
+        return datetime.fromisoformat(of[name]) if name in of else None
 
     def types(name: str) -> tuple[ErasureType, ...]:
         return tuple(

@@ -4,27 +4,24 @@ from base64 import b64decode
 from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from datetime import datetime
-from typing import Any, Generic
+from typing import Any
 from uuid import UUID
-
-from typing_extensions import TypeVar
 
 from ._answers import Unreadable
 from ._classes import Types, type_names
 from ._effects import Operation
 from ._ids import parse_node_uuid
-from ._json import Json, dumps, parse_node_time, present
+from ._json import Json, dumps, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
 from ._recurrence import Occurrence, parse_occurrence
 from ._session import Session
 from .errors import ProgramError
 
-E = TypeVar("E", default=Any, covariant=True)
 """The data of events."""
 
 
 @dataclass(frozen=True)
-class Event(Generic[E]):
+class Event[E = Any]:
     """A stored event. `data` is an instance of its class, parsed JSON, or bytes of another content type."""
 
     stream: str
@@ -67,12 +64,12 @@ def parse_event(event: Json) -> Event:
     values["revision"] = Revision(event["revision"])
     values["position"] = Position(event["position"])
     values["id"] = parse_node_uuid(event["id"])
-    values["time"] = parse_node_time(event["time"])
+    values["time"] = datetime.fromisoformat(event["time"])
     if "tags" in event:
         values["tags"] = tuple(event["tags"])
     if "occurred" in event:
         try:
-            values["occurred"] = parse_node_time(event["occurred"])
+            values["occurred"] = datetime.fromisoformat(event["occurred"])
         except ValueError:  # Firn has a year 0
             message = f"Python cannot represent the time at which it occurred, {event['occurred']}"
             values["occurred"], event = None, {"fault": {"message": message}} | event
@@ -116,13 +113,13 @@ class Query:
             raise ValueError("the query is empty; pass types or tags, or use Query.all() for all events")
 
     @staticmethod
-    def all() -> "Query":
+    def all() -> Query:
         """Selects every event outside the system streams."""
         query = object.__new__(Query)
         query.items = [{"all": True}]
         return query
 
-    def __or__(self, other: "Query") -> "Query":
+    def __or__(self, other: Query) -> Query:
         either = object.__new__(Query)
         either.items = self.items + other.items
         return either

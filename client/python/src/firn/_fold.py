@@ -2,17 +2,13 @@
 
 from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass
-from typing import Any, Generic
-
-from typing_extensions import TypeForm, TypeVar
+from typing import Any, TypeForm
 
 from ._typed import UNTYPED
 
-F = TypeVar("F", default=Any)
-
 
 @dataclass(frozen=True)
-class Fold(Generic[F]):
+class Fold[F = Any]:
     """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
 
     The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.

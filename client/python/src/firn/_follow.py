@@ -4,13 +4,12 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
+from typing import Any, TypeForm
 from uuid import UUID
 
-from typing_extensions import TypeForm
-
 from ._effects import Emit, Iteration, StopOn
-from ._events import E, Event, Query, after_page, fault_of, parse_event, selection
-from ._json import Json, format_time, parse_time
+from ._events import Event, Query, after_page, fault_of, parse_event, selection
+from ._json import Json, format_time
 from ._points import Point, Position, Revision, format_point
 from ._session import Call, Session, log
 from ._stop import Stop
@@ -57,7 +56,7 @@ class CaughtUp(Checkpoint):
     """A checkpoint after which there is nothing yet."""
 
 
-def follow(
+def follow[E = Any](
     session: Session,
     stream: str | None = None,
     *,
@@ -106,7 +105,7 @@ def follow(
             yield Emit([parse_change(change)])
         params |= after_page(page)
         token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
-        time = parse_time(page["checkpoint_time"]) if "checkpoint_time" in page else None
+        time = datetime.fromisoformat(page["checkpoint_time"]) if "checkpoint_time" in page else None
         previous, mark = mark, CaughtUp(token, time) if page["caught_up"] else Checkpoint(token, time)
         if mark != previous:
             yield Emit([mark])
@@ -122,7 +121,11 @@ def _checked(events: Iterator[Event], strict: bool) -> Iterator[Event]:
 
 
 def parse_change(change: Json) -> StreamChange | Erased:
-    stream, position, time = change["stream"], Position(change["position"]), parse_time(change["time"])
+    stream, position, time = (
+        change["stream"],
+        Position(change["position"]),
+        datetime.fromisoformat(change["time"]),
+    )
     if change["change"] != "erasure":
         return StreamChange(stream, change["change"], position, time)
     first, last = Revision(change["first_revision"]), Revision(change["last_revision"])

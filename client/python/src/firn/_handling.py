@@ -40,11 +40,11 @@ class Handling:
 
     async def _run_until_one_waits(self, batch: Batch) -> bool:
         """Returns whether the batch is to continue."""
-        is_cancelling = getattr(asyncio.current_task(), "cancelling", lambda: 0)  # Python 3.10 lacks it
+        task = asyncio.current_task()
         while held := batch.start_next():
             try:
                 has_waited = await _in_context(self._context.copy(), self._handle_async(held))
-                if not has_waited and is_cancelling():  # it must not reach the next handler
+                if not has_waited and task and task.cancelling():  # it must not reach the next handler
                     raise asyncio.CancelledError
             except asyncio.CancelledError:
                 batch.finish(held, RuntimeError("the handler was cancelled"))

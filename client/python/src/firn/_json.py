@@ -2,9 +2,8 @@
 
 import json
 import re
-import sys
 from collections.abc import Mapping
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from json.encoder import encode_basestring
 from math import isfinite
@@ -80,18 +79,8 @@ def present(**members: object) -> Json:
 
 def format_time(time: datetime) -> str:
     if time.utcoffset() is None:
-        raise ValueError(f"the time {time} has no time zone; add one, such as tzinfo=timezone.utc")
-    return time.astimezone(timezone.utc).isoformat(timespec="microseconds").replace("+00:00", "Z")
-
-
-def parse_time(text: str) -> datetime:
-    # Python 3.10 takes no Z, and only fractions of three or six digits.
-    text = re.sub(r"\.(\d+)", lambda fraction: "." + fraction[1].ljust(6, "0")[:6], text)
-    return datetime.fromisoformat(text.replace("Z", "+00:00"))
-
-
-# For the times that a node writes, which need no such care in later versions of Python.
-parse_node_time = datetime.fromisoformat if sys.version_info >= (3, 11) else parse_time
+        raise ValueError(f"the time {time} has no time zone; add one, such as tzinfo=UTC")
+    return time.astimezone(UTC).isoformat(timespec="microseconds").replace("+00:00", "Z")
 
 
 def format_duration(duration: timedelta | None) -> str | None:

@@ -42,7 +42,7 @@ class Lineage:
         present = set(shown.values())
         return not self.conflict and self.own in present and not any(map(self.is_news, present))
 
-    def decide(self, given: Sequence[str], shown: Mapping[str, str]) -> tuple["Lineage", str]:
+    def decide(self, given: Sequence[str], shown: Mapping[str, str]) -> tuple[Lineage, str]:
         """Returns the choice after a survey, and a warning or ""."""
         present, seen = frozenset(shown.values()), self.seen
         if not present:

@@ -3,9 +3,7 @@
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import dataclass, field
-from typing import Any, Generic
-
-from typing_extensions import TypeForm, TypeVar
+from typing import Any, TypeForm
 
 from . import errors
 from ._effects import Operation
@@ -18,14 +16,11 @@ from ._session import Session
 from ._streams import parse_state
 from ._typed import UNTYPED, EventClasses, check_untyped
 
-S = TypeVar("S")
-E = TypeVar("E", default=Any)
-
 _ONLY_LAST = {"backwards": True, "limit": 1}
 
 
 @dataclass(frozen=True)
-class Decider(Generic[S, E]):
+class Decider[S, E = Any]:
     """How events make a state. Each fold starts from a copy of `initial`, so `evolve` may change it.
 
     If a stream lacks its beginning, `on_partial` gets the folded state before the decision does.
@@ -46,7 +41,7 @@ class Decider(Generic[S, E]):
 
 
 @dataclass
-class Loaded(Generic[S]):
+class Loaded[S]:
     state: S
     guard: Check | Unless  # fails if events were added since
     position: Position | None = None  # of the last event
@@ -59,7 +54,7 @@ class Overtaken(Exception):
     """Events were removed or changed during a load, which has to start again."""
 
 
-class _Replay(Generic[S]):
+class _Replay[S]:
     def __init__(self, decider: Decider[S], whole_stream: bool) -> None:
         self._evolve, self._whole_stream = decider.evolve, whole_stream
         self._classes = EventClasses(decider.events)
@@ -77,13 +72,13 @@ class _Replay(Generic[S]):
             self.state, self.last = self._evolve(self.state, self._classes.decode(event)), event
 
 
-def load_stream(
+def load_stream[S](
     session: Session, stream: str, decider: Decider[S], last: bool, at: str | None
 ) -> Operation[Loaded[S]]:
     params = selection(stream, None, None, None) | present(at=at)
     try:
         first = yield from session.get("events", **params | (_ONLY_LAST if last else {}))
-    except (errors.NotFoundError, errors.DeletedError):
+    except errors.NotFoundError, errors.DeletedError:
         return Loaded(deepcopy(decider.initial), Check(stream, "none"))
     fold = _fold_page(first, decider) if last else (yield from _fold(session, params, first, decider))
     if last and fold.last:  # the state needs no earlier event, so it is not partial
@@ -98,7 +93,7 @@ def load_stream(
     return Loaded(fold.state, Check(stream, Revision(info["revision"])), None, partial)
 
 
-def load_query(
+def load_query[S](
     session: Session,
     query: Query,
     decider: Decider[S],
@@ -115,12 +110,12 @@ def load_query(
     return Loaded(fold.state, guard, fold.last.position if fold.last else None)
 
 
-def load_state(session: Session, stream: str, fold: Fold[S], at: str | None) -> Operation[Loaded[S]]:
+def load_state[S](session: Session, stream: str, fold: Fold[S], at: str | None) -> Operation[Loaded[S]]:
     """The node computes the state, from its latest snapshot."""
     params = selection(stream, None, None, None) | {"fold": fold.name}
     try:
         answer = yield from session.get("state", **params, at=at)
-    except (errors.NotFoundError, errors.DeletedError):
+    except errors.NotFoundError, errors.DeletedError:
         # If it is the fold that does not exist, this fails too.
         initial = yield from session.get("state", **params, at="start")
         return Loaded(parse_state(initial, fold.into).state, Check(stream, "none"))
@@ -133,13 +128,13 @@ def load_state(session: Session, stream: str, fold: Fold[S], at: str | None) -> 
     return Loaded(state.state, Check(stream, revision), last, state.partial, state.rounded)
 
 
-def _fold_page(page: Json, decider: Decider[S]) -> _Replay[S]:
+def _fold_page[S](page: Json, decider: Decider[S]) -> _Replay[S]:
     fold = _Replay(decider, whole_stream=False)
     fold.add(page)
     return fold
 
 
-def _fold(session: Session, params: Json, page: Json, decider: Decider[S]) -> Operation[_Replay[S]]:
+def _fold[S](session: Session, params: Json, page: Json, decider: Decider[S]) -> Operation[_Replay[S]]:
     """With a pin, a node answers as of the first page, or with a conflict."""
     fold = _Replay(decider, "stream" in params)
     fold.add(page)

@@ -5,7 +5,7 @@ from datetime import datetime
 from uuid import UUID
 
 from ._effects import Operation
-from ._json import Json, parse_time
+from ._json import Json
 from ._points import Position, Revision
 from ._schedules import Schedule, parse_schedule
 from ._session import Session
@@ -98,6 +98,6 @@ def _parse_status(item: Json) -> EventStatus:
         state=item["state"],
         failures=item["failures"],
         last_error=item["last_error"],
-        time=parse_time(item["time"]) if "time" in item else None,
+        time=datetime.fromisoformat(item["time"]) if "time" in item else None,
         waits_for=Revision(item["waits_for"]) if "waits_for" in item else None,
     )

@@ -62,7 +62,7 @@ def _with_own_forms(as_json: Any, as_python: Any) -> Any:
         items = {dumps(_default_json(item)): item for item in as_python}
         return sorted((items.get(dumps(item), item) for item in as_json), key=_sort_key)
     if isinstance(as_json, list) and isinstance(as_python, list | tuple) and len(as_json) == len(as_python):
-        return list(map(_with_own_forms, as_json, as_python))
+        return list(map(_with_own_forms, as_json, as_python, strict=True))
     is_lost = as_json is None and isinstance(as_python, float) and not isfinite(as_python)
     has_own_form = isinstance(as_python, Decimal | date) and _default_json(as_python) == as_json
     return as_python if is_lost or has_own_form else as_json
@@ -83,7 +83,7 @@ def _sort_key(item: object) -> str:
     """Another process must send the same bytes for a set."""
     try:
         return dumps(item)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return dumps(_default_json(item))
 
 
@@ -208,7 +208,7 @@ def _core_schema(cls: type) -> Any:
 
 
 @lru_cache(maxsize=1024)
-def _adapter(cls: type) -> "TypeAdapter[Any]":
+def _adapter(cls: type) -> TypeAdapter[Any]:
     import pydantic
 
     if tuple(map(int, pydantic.VERSION.split(".")[:2])) < (2, 12):

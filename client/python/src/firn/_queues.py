@@ -31,7 +31,7 @@ class Queues:
         self._lock = threading.RLock()  # the garbage collector may end a call at any point
         self._by_stream: dict[str, _Queue] = {}
 
-    def join(self, stream: str, ticket: Ticket, nested: bool = False) -> "Place":
+    def join(self, stream: str, ticket: Ticket, nested: bool = False) -> Place:
         """A `nested` decision was started by one that holds a turn, so it must not wait for a second."""
         with self._lock:
             queue = self._by_stream.setdefault(stream, _Queue())

@@ -1,9 +1,9 @@
 """Reading events, page by page."""
 
-from typing_extensions import TypeForm
+from typing import Any, TypeForm
 
 from ._effects import Emit, Operation
-from ._events import E, Event, Query, after_page, fix_position, freshness, parse_event, selection
+from ._events import Event, Query, after_page, fix_position, freshness, parse_event, selection
 from ._json import Json, present
 from ._points import HasPosition, Point, Position, Revision, format_point
 from ._reading import NoPosition, ReadEnd, ReadSteps
@@ -12,7 +12,7 @@ from ._typed import UNTYPED, EventClasses
 from .errors import ConflictError
 
 
-def read(
+def read[E = Any](
     session: Session,
     stream: str | None = None,
     *,

@@ -2,12 +2,10 @@
 
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from ._effects import Effect, Emit, Iteration
 from ._points import Position
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -21,7 +19,7 @@ class NoPosition:
     reason: str
 
 
-ReadSteps = Generator[Effect | Emit[T], Any, ReadEnd | NoPosition]
+type ReadSteps[T] = Generator[Effect | Emit[T], Any, ReadEnd | NoPosition]
 
 
 class _Outcome:
@@ -29,7 +27,7 @@ class _Outcome:
 
     _end: ReadEnd | NoPosition = NoPosition("it has not finished; iterate to its end, or pass a limit")
 
-    def record(self, steps: ReadSteps[T]) -> Iteration[T]:
+    def record[T](self, steps: ReadSteps[T]) -> Iteration[T]:
         self._end = yield from steps
 
     def end(self) -> ReadEnd:
@@ -51,12 +49,10 @@ class _Positioned:
         return self._outcome.end().history
 
 
-class Reading(_Positioned, Generator[T, None, None]):
+class Reading[T](_Positioned, Generator[T]):
     """The events of `Firn.read`."""
 
-    def __init__(
-        self, steps: ReadSteps[T], drive: Callable[[Iteration[T]], Generator[T, None, None]]
-    ) -> None:
+    def __init__(self, steps: ReadSteps[T], drive: Callable[[Iteration[T]], Generator[T]]) -> None:
         super().__init__()
         self._events = drive(self._outcome.record(steps))
 
@@ -73,10 +69,10 @@ class Reading(_Positioned, Generator[T, None, None]):
         self._events.close()
 
 
-class AsyncReading(_Positioned, AsyncGenerator[T, None]):
+class AsyncReading[T](_Positioned, AsyncGenerator[T]):
     """The events of `AsyncFirn.read`."""
 
-    def __init__(self, steps: ReadSteps[T], drive: Callable[[Iteration[T]], AsyncGenerator[T, None]]) -> None:
+    def __init__(self, steps: ReadSteps[T], drive: Callable[[Iteration[T]], AsyncGenerator[T]]) -> None:
         super().__init__()
         self._events = drive(self._outcome.record(steps))
 

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from typing import Any, Literal
 
-from ._json import Json, format_duration, format_time, parse_duration, parse_time, present
+from ._json import Json, format_duration, format_time, parse_duration, present
 
 Due = datetime | date | timedelta | str
 """A moment, a day in the schedule's zone, or a time from now by the leader's clock, such as "14d"."""
@@ -72,7 +72,7 @@ def encode_timing(due: Due | Every | Cron) -> Json:
 
 
 def parse_recurrence(schedule: Json) -> Every | Cron | None:
-    until = parse_time(schedule["until"]) if "until" in schedule else None
+    until = datetime.fromisoformat(schedule["until"]) if "until" in schedule else None
     if "every" in schedule:
         return Every(parse_duration(schedule["every"]), until=until, catch_up=schedule["catch_up"])
     if "cron" in schedule:
@@ -85,7 +85,7 @@ def parse_occurrence(metadata: Any) -> Occurrence | None:
     match metadata:
         case {"$occurrence": {"due": str(due), "missed": int(missed), "first_due": str(first_due)}}:
             try:
-                return Occurrence(parse_time(due), missed, parse_time(first_due))
+                return Occurrence(datetime.fromisoformat(due), missed, datetime.fromisoformat(first_due))
             except ValueError:
                 return None
     return None

@@ -2,28 +2,29 @@
 
 from base64 import b64decode
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
-from typing_extensions import TypeVar
-
 from ._answers import readable
 from ._decode import alternatives, decoder_of_class, fields_of
-from ._json import Json, parse_time
+from ._json import Json
 from ._misfit import Misfit
 from ._points import Position
 from ._typed import UNTYPED
 from ._warnings import FirnWarning
 from .errors import DecodeError
 
-R = TypeVar("R", default=dict[str, Any])
-
 _Parser = Callable[[Any], Any]
-_PARSERS: dict[str, _Parser] = {"real": float, "decimal": Decimal, "time": parse_time, "blob": b64decode}
+_PARSERS: dict[str, _Parser] = {
+    "real": float,
+    "decimal": Decimal,
+    "time": datetime.fromisoformat,
+    "blob": b64decode,
+}
 
 
-class Rows(list[R]):
+class Rows[R = dict[str, Any]](list[R]):
     """The answer to a query, as of `position`.
 
     Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.

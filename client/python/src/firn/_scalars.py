@@ -9,7 +9,6 @@ from types import NoneType
 from typing import Any
 from uuid import UUID
 
-from ._json import parse_time
 from ._misfit import Misfit
 
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?([eE][-+]?[0-9]+)?")
@@ -57,7 +56,7 @@ def refuse_rounding(value: Any, data: Any, path: str) -> None:
 
 
 def _time(text: str) -> datetime:
-    time = parse_time(text)
+    time = datetime.fromisoformat(text)
     if time.utcoffset() is None:
         raise ValueError
     return time
@@ -84,7 +83,7 @@ def decode_scalar(annotation: type, data: Any) -> Any:
         raise Misfit("", f"expected {expected}, found {_kind(data)}")
     try:
         value = convert(data)
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         raise Misfit("", f"expected {expected}, found {_kind(data)} that is not one") from None
     if annotation is float:
         refuse_rounding(value, data, "")

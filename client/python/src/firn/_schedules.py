@@ -4,7 +4,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 
 from ._effects import Emit, Iteration, Operation
-from ._json import Json, parse_time
+from ._json import Json
 from ._recurrence import Cron, Due, Every, format_due, parse_recurrence
 from ._session import Session
 
@@ -44,7 +44,7 @@ def schedules(
 
 
 def parse_schedule(item: Json) -> Schedule:
-    due = parse_time(item["due"])
+    due = datetime.fromisoformat(item["due"])
     return Schedule(
         item["key"],
         item["state"],
@@ -53,5 +53,5 @@ def parse_schedule(item: Json) -> Schedule:
         item.get("reason"),
         recurrence=parse_recurrence(item),
         fired=item.get("fired", 0),
-        last_due=parse_time(item["last_due"]) if "last_due" in item else None,
+        last_due=datetime.fromisoformat(item["last_due"]) if "last_due" in item else None,
     )

@@ -131,7 +131,7 @@ class Session:
         self._began_in = _ANY_STORE  # see for_operation
         self._streams_from = ""  # the node that the operation's stream comes from
 
-    def for_operation(self) -> "Session":
+    def for_operation(self) -> Session:
         """Returns a session whose calls all go to one cluster and history, even if the client moves on.
 
         The positions, tokens and outcomes of one mean nothing in the other.
@@ -144,7 +144,7 @@ class Session:
         self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
         self._fixed = None if token is None or callable(token) else fixed_token(token)
 
-    def with_token(self, token: str | TokenFunction) -> "Session":
+    def with_token(self, token: str | TokenFunction) -> Session:
         """The two sessions share what they learn about the nodes."""
         other = copy(self)
         try:

@@ -48,7 +48,7 @@ class _Turn(Enum):
 class _Lane:
     key: tuple[str | None, ...]
     in_flight: int = 0
-    waiting: "list[Line]" = field(default_factory=list)
+    waiting: list[Line] = field(default_factory=list)
     waiting_bytes: int = 0
 
 
@@ -56,7 +56,7 @@ class _Lane:
 class Line:
     """One caller's attempt."""
 
-    appends: "SharedAppends"
+    appends: SharedAppends
     lane: _Lane
     request: Request
     signal: Signal | None = None  # is set once there is an outcome
@@ -238,7 +238,7 @@ def _parse_line(text: bytes, count: int, cluster: str | None) -> tuple[int, Resp
         index, is_result = line["index"], "result" in line
         answer = line["result" if is_result else "problem"]
         status = 200 if is_result else answer["status"]
-    except (ValueError, TypeError, KeyError):
+    except ValueError, TypeError, KeyError:
         return None
     if type(index) is not int or not 0 <= index < count or not isinstance(answer, dict):
         return None

@@ -3,16 +3,14 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any, Generic
-
-from typing_extensions import TypeForm
+from typing import Any, TypeForm
 
 from ._answers import parse_answer
 from ._classes import is_record
 from ._effects import Emit, Iteration, Operation, Sleep, StopOn
 from ._json import Encoded, Json, dumps, present
 from ._points import HasPosition, Point, Position, format_point, position_of
-from ._rows import R, Rows
+from ._rows import Rows
 from ._session import Call, Session
 from ._stop import Stop
 from ._typed import UNTYPED
@@ -26,7 +24,7 @@ _SILENCE_SECONDS = 10  # a node sends a comment in a watch every 3
 
 
 @dataclass(frozen=True)
-class Statement(Generic[R]):
+class Statement[R = dict[str, Any]]:
     """A query with its arguments and the class of its rows, as the functions of `firn types` return it."""
 
     sql: str
@@ -83,7 +81,7 @@ def sql(
     )
 
 
-def rows(
+def rows[R = dict[str, Any]](
     session: Session,
     statement: Statement[R],
     *,
@@ -126,7 +124,7 @@ def watch(
     )
 
 
-def watch_rows(
+def watch_rows[R = dict[str, Any]](
     session: Session,
     statement: Statement[R],
     *,

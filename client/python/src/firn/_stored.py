@@ -9,7 +9,8 @@ T = TypeVar("T")
 
 _OMIT_NONE = object()
 
-Omittable: TypeAlias = Annotated[T | None, _OMIT_NONE]
+# A `type` statement would hide the mark from get_type_hints.
+Omittable: TypeAlias = Annotated[T | None, _OMIT_NONE]  # noqa: UP040
 """As in `tip: Omittable[int] = None`. The field is left out of the data if it is None."""
 
 
@@ -45,7 +46,7 @@ class Marks:
 def marks_of(cls: Any) -> Marks:
     try:
         hints = get_type_hints(cls, include_extras=True)
-    except (NameError, TypeError):  # a local class may be a command's input, which is only written
+    except NameError, TypeError:  # a local class may be a command's input, which is only written
         hints = {field.name: field.type for field in fields(cls)}
     marks = {field.name: _marks_in(hints[field.name]) for field in fields(cls)}
     names = {name: m.name for name, own in marks.items() for m in own if isinstance(m, StoredAs)}

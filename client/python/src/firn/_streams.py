@@ -2,10 +2,8 @@
 
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Any, Generic
+from typing import Any, TypeForm
 from uuid import uuid4
-
-from typing_extensions import TypeForm, TypeVar
 
 from ._answers import readable
 from ._decode import decode_state
@@ -19,11 +17,9 @@ from ._session import Call, Session
 from ._typed import UNTYPED
 from .errors import DecodeError, DeletedError, NotFoundError
 
-S = TypeVar("S", default=Any, covariant=True)
-
 
 @dataclass(frozen=True)
-class State(Generic[S]):
+class State[S = Any]:
     """What a fold on the server makes of a stream.
 
     With `partial`, its first events are hidden. With `rounded`, a rule or an upcaster has lost digits.
@@ -62,7 +58,7 @@ class Snapshot:
     whole: bool
 
 
-def state(
+def state[S = Any](
     session: Session,
     stream: str,
     *,
@@ -89,7 +85,7 @@ def state(
         answer = yield from session.get(
             "state", **params, at=format_point(at, stream), occurred=occurred or None
         )
-    except (NotFoundError, DeletedError):
+    except NotFoundError, DeletedError:
         if not or_initial:
             raise
         answer = yield from session.get("state", **params, at="start")  # fails too if the fold is unknown

@@ -107,7 +107,7 @@ def _environment() -> dict[str, str]:
 
 
 @contextmanager
-def _running(command: list[str], out: BinaryIO) -> "Iterator[subprocess.Popen[bytes]]":
+def _running(command: list[str], out: BinaryIO) -> Iterator[subprocess.Popen[bytes]]:
     # If the test is killed, the pipe closes and the server stops.
     environment = _environment() | {"FIRN_UP_STOP_ON_EOF": "1"}
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment) as child:
@@ -124,7 +124,7 @@ def _running(command: list[str], out: BinaryIO) -> "Iterator[subprocess.Popen[by
                 child.kill()
 
 
-def _becomes_ready(process: "subprocess.Popen[bytes]", log: _Log) -> bool:
+def _becomes_ready(process: subprocess.Popen[bytes], log: _Log) -> bool:
     end = time.monotonic() + 60
     while not re.search("^ready[;,]", log.text(), re.MULTILINE):
         if process.poll() is not None:

@@ -5,7 +5,6 @@ from contextlib import ExitStack, asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import TypeVar
 from uuid import uuid4
 
 from anyio import CancelScope, to_thread
@@ -14,11 +13,9 @@ from . import _async_client, _client
 from ._async_client import AsyncFirn
 from ._client import Firn
 from ._effects import Operation
-from ._json import format_duration, parse_time
+from ._json import format_duration
 from ._session import Call, Session
 from ._test_process import Started, firn_up
-
-C = TypeVar("C", Firn, AsyncFirn)
 
 
 @dataclass(frozen=True)
@@ -31,7 +28,7 @@ class Idle:
 
 
 def _now(session: Session) -> Operation[datetime]:
-    return parse_time((yield from session.get("clock"))["now"])
+    return datetime.fromisoformat((yield from session.get("clock"))["now"])
 
 
 def _advance(session: Session, by: timedelta | str, groups: Sequence[str], jump: bool) -> Operation[datetime]:
@@ -43,13 +40,13 @@ def _advance(session: Session, by: timedelta | str, groups: Sequence[str], jump:
         "jump": jump,
     }
     call = Call("POST", "clock/advance", body=body, key=str(uuid4()), changes=True, long=True)
-    return parse_time((yield from session.call(call))["now"])
+    return datetime.fromisoformat((yield from session.call(call))["now"])
 
 
 def _wait_until_idle(session: Session, groups: Sequence[str], timeout: float) -> Operation[Idle]:
     params = {"group": list(groups), "wait": format_duration(timedelta(seconds=timeout))}
     left = yield from session.call(Call("GET", "idle", params, wait=max(timeout, 0)))
-    next_retry = parse_time(left["next_retry"]) if "next_retry" in left else None
+    next_retry = datetime.fromisoformat(left["next_retry"]) if "next_retry" in left else None
     return Idle(left["parked"], left["retrying"], next_retry)
 
 
@@ -109,7 +106,7 @@ class AsyncFirnServer(_Addresses):
         return await _async_client._method(_wait_until_idle)(self.db, groups, timeout)
 
 
-def _connect(client: type[C], to: Started) -> C:
+def _connect[C: (Firn, AsyncFirn)](client: type[C], to: Started) -> C:
     db = client(to.urls, cluster_id=to.cluster_id, token="none")  # without a token it would read FIRN_TOKEN
     db._session._sign_in(None)
     return db

@@ -1,5 +1,6 @@
 """Gives stored events the instances of a reader's classes."""
 
+from annotationlib import Format
 from collections.abc import Callable
 from dataclasses import dataclass
 from inspect import signature
@@ -73,7 +74,9 @@ class EventClasses:
             if (
                 values["erased"]
                 and data in (None, {})
-                and signature(self._by_type[event.type][schema]).parameters
+                and signature(
+                    self._by_type[event.type][schema], annotation_format=Format.FORWARDREF
+                ).parameters
             ):
                 raise Misfit("", "all fields are gone")  # defaults must not pass for its values
             values["data"] = decoder({} if data is None else data)

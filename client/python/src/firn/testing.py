@@ -4,9 +4,8 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from copy import deepcopy
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
-from typing import Generic, TypeVar
 from uuid import uuid4
 
 from ._events import parse_event
@@ -30,8 +29,6 @@ __all__ = [
     "start_firn",
     "temporary_firn",
 ]
-
-S = TypeVar("S")
 
 
 @dataclass(frozen=True)
@@ -57,7 +54,7 @@ class Outcome:
 
 
 @dataclass(frozen=True)
-class Given(Generic[S]):
+class Given[S]:
     state: S
 
     def when(self, decision: Callable[[S], Iterable[Part]]) -> Outcome:
@@ -67,7 +64,7 @@ class Given(Generic[S]):
             return Outcome([], error)
 
 
-def given(
+def given[S](
     decider: Decider[S] | Fold[S],
     *events: NewEvent,
     definitions: str | Path | None = None,
@@ -86,12 +83,12 @@ def given(
     classes = EventClasses(decider.events)
     for position, event in enumerate(encode(events, uuid4())["events"], 1):
         revision = revisions[event["stream"]] = revisions.get(event["stream"], -1) + 1
-        stored = event | {"position": position, "revision": revision, "time": datetime.now(timezone.utc)}
+        stored = event | {"position": position, "revision": revision, "time": datetime.now(UTC)}
         state = decider.evolve(state, classes.decode(parse_event(loads(dumps(stored)))))
     return Given(state)
 
 
-def _fold_in_store(
+def _fold_in_store[S](
     fold: Fold[S], events: tuple[NewEvent, ...], definitions: str | Path | None, stream: str | None
 ) -> S:
     if definitions is None:

@@ -5,7 +5,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from .._append import Appended
 from .._events import Event
@@ -18,20 +18,18 @@ from ._page import micros_of
 from ._sets import LOST
 from ._transaction import Transaction, describe, is_locked
 
-T = TypeVar("T")
-
 _PAUSE_MAX_SECONDS = 0.05
 _POOL_MIN_SECONDS = 0.25  # the last look at the checkpoint needs a connection too
 
 
-class _Adapter(ABC, Generic[T]):
+class _Adapter[T](ABC):
     _has_own_tables = False
 
     @abstractmethod
     def _begin(self, seconds: float | None = None) -> AbstractAsyncContextManager[Transaction[T]]:
         """Commits at the end of the block, or rolls back. It waits `seconds` for a pool, if it can choose."""
 
-    def _close(self) -> None:
+    def _close(self) -> None:  # noqa: B027
         """Closes what this thread's transactions have kept open."""
 
     async def _wait_for(
@@ -88,7 +86,7 @@ def _why_behind(progress: Any, position: int, micros: int) -> str | None:
     return None
 
 
-class Database(_Adapter[T]):
+class Database[T](_Adapter[T]):
     """A database for `Firn.project`, whose handlers get a `T`."""
 
     def wait_for(
@@ -101,7 +99,7 @@ class Database(_Adapter[T]):
         return block_on(self._wait_for(projection, point, timeout, blocking_sleep))
 
 
-class AsyncDatabase(_Adapter[T]):
+class AsyncDatabase[T](_Adapter[T]):
     """A database for `AsyncFirn.project`, whose handlers get a `T`."""
 
     async def wait_for(

@@ -1,11 +1,10 @@
 """What a projection is: its tables, the events that it selects, and its handlers."""
 
 import re
+from annotationlib import Format
 from collections.abc import Callable, Mapping, Sequence
 from inspect import isasyncgenfunction, isgeneratorfunction, signature
-from typing import Any, Generic, overload
-
-from typing_extensions import LiteralString, TypeForm, TypeVar
+from typing import Any, LiteralString, TypeForm, overload
 
 from .._classes import declaration_of, is_declared
 from .._decode import alternatives
@@ -15,23 +14,20 @@ from .._json import Json
 from .._session import log
 from .._typed import UNTYPED, EventClasses, check_untyped
 
-T = TypeVar("T", default=Any)
 """The driver's transaction."""
-E = TypeVar("E", default=Any)
-R = TypeVar("R", default=Any)
 
 Tables = Mapping[str, LiteralString]
 """For each table of the projection, the name to put into statements."""
 
 Item = Event | Erased | StreamChange
-Handler = Callable[[T, E, Tables], R]
+type Handler[T = Any, E = Any, R = Any] = Callable[[T, E, Tables], R]
 
 _NAME = re.compile(r"[a-z_][a-z0-9_]{0,47}")
 _NAME_IN_PLACE = re.compile(r"[A-Za-z_][A-Za-z0-9_]{0,62}")
 _ANY_SCHEMA = 0
 
 
-class Projection(Generic[T]):
+class Projection[T = Any]:
     """Turns events into tables. `Firn.project` runs it.
 
     Raise `version` whenever the tables, the filter or a handler changes. `setup` creates the tables,
@@ -94,9 +90,11 @@ class Projection(Generic[T]):
                 raise ValueError(f"{option} is {seconds!r}; pass a positive number of seconds, up to a week")
 
     @overload
-    def on(self, events: str) -> Callable[[Handler[T, Event, R]], Handler[T, Event, R]]: ...
+    def on[R = Any](self, events: str) -> Callable[[Handler[T, Event, R]], Handler[T, Event, R]]: ...
     @overload
-    def on(self, events: TypeForm[E]) -> Callable[[Handler[T, Event[E], R]], Handler[T, Event[E], R]]: ...
+    def on[E = Any, R = Any](
+        self, events: TypeForm[E]
+    ) -> Callable[[Handler[T, Event[E], R]], Handler[T, Event[E], R]]: ...
     def on(self, events: Any) -> Any:
         """Declares the handler of a class of events, of a union, or of a type with plain JSON.
 
@@ -111,7 +109,7 @@ class Projection(Generic[T]):
         if not keys or not events:
             raise TypeError(f"{events!r} names no type of event; pass a class, a union or a type's name")
 
-        def declare(handler: Handler[T, Any, R]) -> Handler[T, Any, R]:
+        def declare[R = Any](handler: Handler[T, Any, R]) -> Handler[T, Any, R]:
             _check_parameters(handler, "tx", "event", "tables")
             if isinstance(events, str):
                 check_untyped(handler, Event)
@@ -130,20 +128,22 @@ class Projection(Generic[T]):
 
         return declare
 
-    def otherwise(self, handler: Handler[T, Event, R]) -> Handler[T, Event, R]:
+    def otherwise[R = Any](self, handler: Handler[T, Event, R]) -> Handler[T, Event, R]:
         """Declares the handler of all other types. Without it, they are not read."""
         check_untyped(handler, Event)
         return self._declare(Event, "otherwise", handler)
 
-    def on_erasure(self, handler: Handler[T, Erased, R]) -> Handler[T, Erased, R]:
+    def on_erasure[R = Any](self, handler: Handler[T, Erased, R]) -> Handler[T, Erased, R]:
         """Declares the handler that removes erased values. Without it, each erasure logs a warning."""
         return self._declare(Erased, "on_erasure", handler)
 
-    def on_change(self, handler: Handler[T, StreamChange, R]) -> Handler[T, StreamChange, R]:
+    def on_change[R = Any](self, handler: Handler[T, StreamChange, R]) -> Handler[T, StreamChange, R]:
         """Declares the handler of deletions, truncations and other changes of a whole stream."""
         return self._declare(StreamChange, "on_change", handler)
 
-    def _declare(self, kind: type, method: str, handler: Handler[T, E, R]) -> Handler[T, E, R]:
+    def _declare[E = Any, R = Any](
+        self, kind: type, method: str, handler: Handler[T, E, R]
+    ) -> Handler[T, E, R]:
         _check_parameters(handler, "tx", "event", "tables")
         if kind in self._others:
             raise ValueError(f"{method} is used twice in projection {self.name}; merge the handlers")
@@ -178,6 +178,6 @@ def _check_parameters(function: Callable[..., object], *parameters: str) -> None
     if isgeneratorfunction(function) or isasyncgenfunction(function):
         raise TypeError(f"{name} is a generator, and would never run; remove its yield")
     try:
-        signature(function, follow_wrapped=False).bind(*parameters)
+        signature(function, follow_wrapped=False, annotation_format=Format.FORWARDREF).bind(*parameters)
     except TypeError:
         raise TypeError(f"{name} must be a function with the parameters ({', '.join(parameters)})") from None

@@ -13,7 +13,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from inspect import isawaitable
 from types import CoroutineType
-from typing import Any, TypeVar
+from typing import Any
 
 import anyio
 
@@ -22,10 +22,8 @@ from .._connections import Connections
 from .._effects import Emit, Iteration, Operation, StopOn
 from ._errors import ProjectionError
 
-T = TypeVar("T")
 
-
-def block_on(coroutine: Coroutine[Any, Any, T]) -> T:
+def block_on[T](coroutine: Coroutine[Any, Any, T]) -> T:
     try:
         coroutine.send(None)
     except StopIteration as end:
@@ -44,7 +42,7 @@ class Threads:
     is_async = False
 
     @contextmanager
-    def start(self, operation: Operation[T]) -> Iterator[futures.Future[T]]:
+    def start[T](self, operation: Operation[T]) -> Iterator[futures.Future[T]]:
         job, abandoned = futures.Future[T](), threading.Event()
 
         def steps() -> Iteration[T]:
@@ -84,7 +82,7 @@ class Tasks:
     is_async = True
 
     @contextmanager
-    def start(self, operation: Operation[T]) -> Iterator[asyncio.Task[T]]:
+    def start[T](self, operation: Operation[T]) -> Iterator[asyncio.Task[T]]:
         job = asyncio.create_task(_async_driver.Driver(self.connections).run(operation))
         try:
             yield job

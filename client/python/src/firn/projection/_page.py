@@ -2,18 +2,18 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from itertools import chain
 from typing import NamedTuple
 
 from .._effects import Operation
 from .._events import parse_event
 from .._follow import parse_change
-from .._json import Json, format_time, parse_time
+from .._json import Json, format_time
 from .._session import Call, Session
 from ._definition import Item
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _MICROSECOND = timedelta(microseconds=1)
 _WAIT_SECONDS = 1  # only after this does the checkpoint pass events that are not selected
 
@@ -60,7 +60,9 @@ def read_page(
     events = [event for event in page["events"] if event["position"] > after]
     position = int(page["next"].removeprefix("@")) - 1
     stamp = (
-        Stamp(position, micros_of(parse_time(page["checkpoint_time"]))) if "checkpoint_time" in page else None
+        Stamp(position, micros_of(datetime.fromisoformat(page["checkpoint_time"])))
+        if "checkpoint_time" in page
+        else None
     )
     return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"])
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from .._check_types import ask_about_types
 from .._effects import Operation
@@ -26,8 +26,6 @@ from ._page import Page, Stamp, read_head, read_page
 from ._replacement import Replacement
 from ._sets import BUILDING, LOST, NO_HISTORY, SERVING, Sets, TableSet, live
 from ._transaction import describe, is_locked
-
-T = TypeVar("T")
 
 _POLL_SECONDS = 0.1  # for `stop`
 _LOCKED_QUIET_SECONDS = 10
@@ -79,7 +77,7 @@ class Runner:
                     failures, self._locked_since = 0, None
                 except Moved:
                     self._set = None
-                except (ProjectionError, FirnError):
+                except ProjectionError, FirnError:
                     raise
                 except Exception as error:
                     self._set = None
@@ -199,7 +197,7 @@ class Runner:
                 f" projection with rebuild_projection or a higher version: {error}"
             ) from error
 
-    async def _ask(self, operation: Callable[[Session], Operation[T]]) -> T:
+    async def _ask[T](self, operation: Callable[[Session], Operation[T]]) -> T:
         """Each request has a session of its own. The checkpoint decides which history will do."""
         with self._host.start(operation(self._session.for_operation())) as job:
             while True:

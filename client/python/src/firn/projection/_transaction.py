@@ -3,11 +3,9 @@
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from . import _statements as sql
-
-T = TypeVar("T")
 
 _ABORTED, _IDLE, _NO_CURSOR, _LOCKED = "25P02", "25P03", "34000", "55P03"  # SQLSTATEs
 
@@ -22,7 +20,7 @@ class Result(NamedTuple):
     changed: int
 
 
-class Transaction(ABC, Generic[T]):
+class Transaction[T](ABC):
     """A transaction of PostgreSQL, unless a subclass says otherwise."""
 
     postgres = True
@@ -34,7 +32,7 @@ class Transaction(ABC, Generic[T]):
     async def execute(self, statement: str, *args: object) -> Result:
         """Placeholders are $1, $2 and so on."""
 
-    def flush(self) -> None:
+    def flush(self) -> None:  # noqa: B027
         """Sends the changes that an ORM has held back, and makes it read again what it has loaded."""
 
     async def exists(self, table: str) -> bool:
@@ -61,7 +59,7 @@ class Transaction(ABC, Generic[T]):
             raise
 
 
-Begin = Callable[[], AbstractAsyncContextManager[Transaction[T]]]
+type Begin[T] = Callable[[], AbstractAsyncContextManager[Transaction[T]]]
 """Commits at the end of the block, and rolls back after an exception."""
 
 
@@ -80,5 +78,5 @@ def describe(error: BaseException) -> str:
 
 
 def is_locked(error: BaseException) -> bool:
-    # Before Python 3.11, the errors of SQLite have no code.
-    return sqlstate(error) == _LOCKED or str(getattr(error, "orig", error)) == "database is locked"
+    code = getattr(getattr(error, "orig", error), "sqlite_errorname", "")
+    return sqlstate(error) == _LOCKED or code.startswith("SQLITE_BUSY")

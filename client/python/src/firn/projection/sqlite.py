@@ -5,15 +5,12 @@ import sqlite3
 import threading
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
-from typing import TypeVar
 
 from ._database import Database
 from ._errors import ProjectionError
 from ._transaction import ENDED, Result, Transaction, used_view
 
 __all__ = ["SQLite"]
-
-T = TypeVar("T")
 
 
 class SQLite(Database[sqlite3.Connection]):
@@ -53,7 +50,7 @@ class SQLite(Database[sqlite3.Connection]):
             connection.close()
 
 
-class SQLiteTransaction(Transaction[T]):
+class SQLiteTransaction[T](Transaction[T]):
     """Begins a transaction of sqlite3, which handlers may get through another library."""
 
     postgres = False
@@ -96,7 +93,7 @@ class SQLiteTransaction(Transaction[T]):
                 raise self._refusal from error
             raise
         finally:
-            self._connection.set_authorizer(lambda *_: sqlite3.SQLITE_OK)  # Python 3.10 does not take None
+            self._connection.set_authorizer(None)
 
     async def check(self, statement: str = "") -> None:
         if self._refusal or not self._connection.in_transaction:
