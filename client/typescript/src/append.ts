@@ -19,7 +19,7 @@ import type {
   ScheduleChange,
   Write,
 } from "./types.js";
-import { decodeInto, merged, snakeCase, toBase64, type Wire } from "./wire.js";
+import { decodeInto, snakeCase, toBase64, type Wire } from "./wire.js";
 
 export interface AppendOptions extends CallOptions {
   /** The ids of events and schedule changes derive from it, so that it can be sent again. */
@@ -127,7 +127,7 @@ function actionAndKey(change: AnyScheduleChange): string {
 }
 
 function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wire {
-  const placed = merged(given, { stream: given.stream ?? stream });
+  const placed = { ...given, stream: given.stream ?? stream };
   if (placed.stream === undefined) {
     throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; set its stream`);
   }

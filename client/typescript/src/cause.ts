@@ -15,7 +15,6 @@ export interface CauseIds {
 }
 
 // An import would keep the package from loading in browsers, and make bundlers look for the module.
-// Node.js has getBuiltinModule from 20.16 and 22.3.
 const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
 const current = newLocalStorage<CauseIds>();
 
@@ -48,6 +47,6 @@ export function causeIds(event?: Cause): CauseIds {
 function within<T>(ids: CauseIds, run: () => T): T {
   if (current) return current.run(ids, run);
   throw new UnsupportedError(
-    "causedBy and correlated need Node.js 20.16, 22.3 or later; pass the causedBy option to append, or set correlationId on each event",
+    "causedBy and correlated need the AsyncLocalStorage of Node.js; pass the causedBy option to append, or set correlationId on each event",
   );
 }

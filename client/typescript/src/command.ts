@@ -217,7 +217,7 @@ async function lookUp(read: Read, mark: CommandMark) {
 /** Returns a command's events as far as they are visible. Other appends may have their ids too. */
 async function eventsFrom(read: Read, command: string, first: Position): Promise<Recorded[]> {
   const events: Recorded[] = [];
-  for (let time: unknown; ; ) {
+  for (let time: unknown; ;) {
     const id = await deriveId(command, events.length);
     const [event] = (await read({ id, from: `@${first}`, limit: 1, raw: true })).events;
     // Ids are derived stream by stream, and not in order of position.

@@ -10,7 +10,6 @@ import type { Session } from "./session.js";
 import { backOff } from "./time.js";
 import type { Appended, EventShape, Position, Query, Scope, Write } from "./types.js";
 import type { FirnWarning } from "./warnings.js";
-import { merged } from "./wire.js";
 
 /** Returns what to append, or throws to refuse. It may run several times for one command. */
 export type Decision<S, E extends EventShape = EventShape> = (
@@ -139,7 +138,7 @@ async function decideInTurn<S, E extends EventShape>(
         last ? { ...command?.mark, last } : command?.mark,
       );
       if (command && done.repeated) await warnIfUnchecked(transport, command, done, call);
-      return merged(done, { partial });
+      return { ...done, partial };
     } catch (error) {
       if (last && decider.onPartial && isKind(error, "program")) {
         lastUnknown = true;

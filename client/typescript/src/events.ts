@@ -17,7 +17,6 @@ import {
   Undeclared,
 } from "./shape.js";
 import type { EventShape, NewEvent, Recorded } from "./types.js";
-import { merged } from "./wire.js";
 
 export interface EventDeclaration {
   /** The version that is appended, and that reads expect after upcasting. The default is 1. */
@@ -168,7 +167,7 @@ export class Events<E extends EventShape> {
       if (!(error instanceof Misfit)) throw error;
       throw refusal(`${error.message}; correct the data or its declaration`);
     }
-    if (schema !== 1) return merged(event, { schema });
+    if (schema !== 1) return { ...event, schema };
     // A node tells version 1 from none when it compares a repeated append with the first. So the
     // event is sent as it was before its type had versions.
     if (defaultSchema) return event;

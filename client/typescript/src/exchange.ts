@@ -37,28 +37,20 @@ export class NotSent extends Error {}
 
 /** An exchange that its owner settles. The first outcome counts. */
 export class PendingExchange implements Exchange {
-  readonly reply: Promise<Reply>;
+  readonly #outcome = Promise.withResolvers<Reply>();
+  readonly reply = this.#outcome.promise;
   isOpen = true;
   /** Must make it fail. Without it, the request counts as not sent. */
   onAbort: ((reason: Error) => void) | undefined;
-  #resolve!: (reply: Reply) => void;
-  #reject!: (error: unknown) => void;
-
-  constructor() {
-    this.reply = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
-  }
 
   answer(reply: Reply): void {
     this.isOpen = false;
-    this.#resolve(reply);
+    this.#outcome.resolve(reply);
   }
 
   fail(error: unknown): void {
     this.isOpen = false;
-    this.#reject(error);
+    this.#outcome.reject(error);
   }
 
   abort(reason: Error): void {

@@ -69,7 +69,7 @@ import type {
   TypeName,
   Write,
 } from "./types.js";
-import { decode, merged } from "./wire.js";
+import { decode } from "./wire.js";
 import { type Handler, Worker, type WorkOptions } from "./work.js";
 
 type Expecting = CallOptions & { expect?: Expectation };
@@ -157,7 +157,7 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   ): Promise<Appended> {
     this.#check("append", typeof first === "string" ? options : second);
     return typeof first === "string"
-      ? append(this.#session, second as Write[], merged(options, { stream: first }))
+      ? append(this.#session, second as Write[], { ...options, stream: first })
       : append(this.#session, first, { ...(second as AppendOptions) });
   }
 

@@ -34,7 +34,6 @@ export class Http {
 
   /** Waits for a reply for at most `ms`. Throws only a `FirnError`. */
   async finish(address: string, exchange: Exchange, ms: number, signal?: AbortSignal) {
-    // AbortSignal.any would leak on Node.js 20 while the caller's signal lives.
     const abort = () => exchange.abort(new Error("no answer in time"));
     const timer = setTimeout(abort, Number.isFinite(ms) ? ms : silenceMaxMs);
     signal?.addEventListener("abort", abort);

@@ -1,5 +1,5 @@
-// JSON whose numbers keep their digits. Node.js 20 gives neither a reviver the source text nor a
-// replacer raw output, so such numbers pass through JSON as placeholders.
+// JSON whose numbers keep their digits. Such numbers pass through JSON as placeholders: a reviver
+// would overflow the stack on deep events, and some browsers lack JSON.rawJSON.
 
 import { InvalidError } from "./errors.js";
 import { newId } from "./ids.js";

@@ -14,7 +14,7 @@ import type {
   Recorded,
   Scope,
 } from "./types.js";
-import { asOfParams, decodeEvent, merged, selectionParams } from "./wire.js";
+import { asOfParams, decodeEvent, selectionParams } from "./wire.js";
 
 /** Folds events into the state that a decision needs. */
 export interface Decider<S, E extends EventShape = EventShape> {
@@ -68,9 +68,9 @@ export async function load<S, E extends EventShape>(
       `the fold ${decider.fold} applies to one stream; pass a stream and no query`,
     );
   }
-  const selected = merged(selectionParams({ query, ...scope }), asOfParams({ at }));
+  const selected = { ...selectionParams({ query, ...scope }), ...asOfParams({ at }) };
   const get: GetPage = (more) =>
-    transport.send({ path: "events", params: merged(selected, more) }, call);
+    transport.send({ path: "events", params: { ...selected, ...more } }, call);
   const condition = { failIfEventsMatch: query ?? [], ...scope };
 
   const onlyLast = decider.last === true;

@@ -9,7 +9,7 @@ const digitsMax = 15; // a number holds any 15 digits
 /** Returns the start and the end of each such number, one after the other. Others are below 1e15. */
 export function findFragileNumbers(text: string): number[] {
   const bounds: number[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const char = text.charCodeAt(at);
     if (char === quote) {
       at = endOfString(text, at);

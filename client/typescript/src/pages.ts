@@ -19,7 +19,7 @@ export class Overtaken extends ConflictError {
 /** With a pin, a node answers as of the first page, or with a conflict. */
 export async function* pinnedPages(get: GetPage, first: EventPage): AsyncGenerator<EventPage> {
   yield first;
-  for (let page = first; page.more; ) {
+  for (let page = first; page.more;) {
     if (page.pin === undefined) throw new Overtaken("a page may lack removed events");
     page = await laterPage(get, { from: page.next, history: first.history, pin: page.pin });
     yield page;

@@ -21,14 +21,12 @@ interface Queue {
 class Place {
   hasTurn = false;
   hasLeft = false;
-  #wake = () => {};
-  readonly admitted = new Promise<void>((resolve) => {
-    this.#wake = resolve;
-  });
+  readonly #admission = Promise.withResolvers<void>();
+  readonly admitted = this.#admission.promise;
 
   admit(): void {
     this.hasTurn = true;
-    this.#wake();
+    this.#admission.resolve();
   }
 }
 

@@ -157,7 +157,7 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   if (!(left >= 0 && pageSize >= 1)) {
     throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; pass positive numbers`);
   }
-  for (let pinned = false; left > 0; ) {
+  for (let pinned = false; left > 0;) {
     params.limit = Math.min(left, pageSize);
     const page = await transport.send<EventPage>({ path: "events", params }, options);
     // Most reads fit one page and need one request. The others continue at a fixed position.
@@ -215,7 +215,7 @@ export async function* streams(transport: Transport, options: StreamsOptions) {
     ...asOfParams(options),
     ...{ prefix, category, system, tag: tags, query: queryParam(query), limit: pageSize },
   };
-  for (let pinned = false; ; ) {
+  for (let pinned = false; ;) {
     const page = await transport.send<Page & Wire>({ path: "streams", params }, options);
     if (!pinned && page.more) {
       Object.assign(params, await pin(transport, options));

@@ -16,7 +16,7 @@ import type { Schedule } from "./schedules.js";
 import type { Session } from "./session.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions, Recorded } from "./types.js";
-import { decode, merged, type Wire } from "./wire.js";
+import { decode, type Wire } from "./wire.js";
 
 /** An append as it is sent. */
 export interface Body {
@@ -47,7 +47,7 @@ export async function sendWithCause(
 ): Promise<Wire> {
   const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
   const send = async (form: Body) => {
-    const body = mark ? merged(form, { command: mark }) : form;
+    const body = mark ? { ...form, command: mark } : form;
     const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
     if (answer.last_unchecked) transport.warn(lastUnchecked(String(answer.last_unchecked)));
     return answer;
@@ -86,7 +86,7 @@ function withCause(body: Body, { correlationId, causationId }: CauseIds): Body {
   if (correlationId === undefined && causationId === undefined) return body;
   const fill = (part: Wire) => {
     const { correlation_id = correlationId, causation_id = causationId } = part;
-    return merged(part, { correlation_id, causation_id });
+    return { ...part, correlation_id, causation_id };
   };
   return { ...body, events: body.events.map(fill), schedules: body.schedules.map(fill) };
 }

@@ -147,7 +147,7 @@ async function* messages(
   const close = () => void reader.cancel().catch(() => {});
   signal?.addEventListener("abort", close);
   try {
-    for (let rest = ""; !signal?.aborted; ) {
+    for (let rest = ""; !signal?.aborted;) {
       const timer = setTimeout(close, silenceMaxMs);
       const chunk = await reader.read().catch(() => undefined);
       clearTimeout(timer);

@@ -2,7 +2,6 @@ import { InvalidError } from "./errors.js";
 import type { Duration, Point } from "./types.js";
 
 /** A constructor that returns an object makes that the `this` of its subclass. */
-// biome-ignore lint/complexity/useArrowFunction: an arrow function is no constructor
 const Adopting = function (date: Date) {
   return date;
 } as unknown as new (

@@ -90,17 +90,9 @@ export function decodeEvent(wire: Wire): Recorded {
   return event as unknown as Recorded;
 }
 
-/** Like `{ ...a, ...b }`, which takes ten times as long in Node.js 20 if `b` adds a field. */
-export function merged<A extends object | undefined, B extends object>(a: A, b: B) {
-  // An assignment to __proto__ would set the prototype.
-  const canAssign = !Object.hasOwn(a ?? b, "__proto__") && !Object.hasOwn(b, "__proto__");
-  return (canAssign ? Object.assign({}, a, b) : { ...a, ...b }) as NonNullable<A> & B;
-}
-
 /** Renames the members of an object. It keeps unknown ones, so that the node refuses them. */
 export function snakeCase(value: object): Wire {
-  if (Object.keys(value).every((key) => key === key.toLowerCase()))
-    return merged({}, value as Wire);
+  if (Object.keys(value).every((key) => key === key.toLowerCase())) return { ...value };
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [
       key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),

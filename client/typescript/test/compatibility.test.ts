@@ -1,4 +1,4 @@
-// What programs without declared events, and on early versions of Node.js 20, rely on.
+// What programs without declared events, and runtimes without the modules of Node.js, rely on.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -56,10 +56,10 @@ try {
   console.log(error.message);
 }`;
 
-test("Node.js without process.getBuiltinModule behaves as a browser", async () => {
+test("a runtime without process.getBuiltinModule behaves as a browser", async () => {
   const args = ["--input-type=module", "--eval", withoutAmbientIds, String(addresses[0])];
   const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 50_000 });
-  assert.match(stdout, /^false\ntrue\n.*Node.js 20.16.*pass the causedBy option/);
+  assert.match(stdout, /^false\ntrue\n.*AsyncLocalStorage.*pass the causedBy option/);
   const { engines } = JSON.parse(readFileSync("node_modules/@firndb/client/package.json", "utf8"));
-  assert.equal(engines.node, ">=20.3");
+  assert.equal(engines.node, ">=26");
 });
