@@ -19,23 +19,18 @@ jobs:
         lane: [lint, go, race, clients, outside]
     # The gate installs PostgreSQL and Chromium with Debian's apt, as root.
     container:
-      image: golang:1.26.8-bookworm
+      image: python:3.15-bookworm
       options: --init --shm-size 1g
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the gate compares with the last release
           persist-credentials: false
-      - name: Install Python and Node.js
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update && apt-get install -y --no-install-recommends python3-venv python3-pip
-      - uses: actions/setup-node@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/languages
+      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS, Gradle and other tools
         with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS and golangci-lint
-        with:
-          micromamba-version: 2.8.1-0
+          micromamba-version: 2.9.0-0
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
           generate-run-shell: false

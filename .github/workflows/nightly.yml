@@ -30,27 +30,30 @@ jobs:
         step: ${{ fromJSON(needs.list.outputs.steps) }}
     # The steps install packages with Debian's apt, as root. Some make namespaces and mounts.
     container:
-      image: golang:1.26.8-bookworm
+      image: python:3.15-bookworm
       options: --init --shm-size 1g --privileged
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # some steps compare with the last release
           persist-credentials: false
-      - name: Install Python and tools
+      - name: Install tools
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update && apt-get install -y --no-install-recommends iproute2 jq python3-venv python3-pip
-      - uses: actions/setup-node@v5
+          apt-get update && apt-get install -y --no-install-recommends iproute2 jq
+      - uses: ./.github/actions/languages
+      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS, Helm and Kubernetes
         with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2 # for SeaweedFS, golangci-lint, Helm and Rust
-        with:
-          micromamba-version: 2.8.1-0
+          micromamba-version: 2.9.0-0
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
+      - if: matrix.step == 'peers'
+        uses: dtolnay/rust-toolchain@master
+        with:
+          toolchain: "1.100"
+          components: clippy, rustfmt
       - run: .ci/long "$STEP"
         env:
           STEP: ${{ matrix.step }}

@@ -22,14 +22,10 @@ jobs:
         with:
           fetch-depth: 0 # Go takes the version from the tags
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/languages
+      - uses: actions/setup-python@v6
         with:
-          go-version: 1.26.8
-          cache: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+          python-version: "3.15"
       - name: Install the C compiler for arm64
         run: sudo apt-get update && sudo apt-get install -y gcc-aarch64-linux-gnu libc6-dev-arm64-cross
       - name: Build # named targets are never left out
@@ -130,7 +126,7 @@ jobs:
       - if: matrix.registry == 'npm'
         uses: actions/setup-node@v5
         with:
-          node-version: 24 # its npm can use trusted publishing
+          node-version: 26
           package-manager-cache: false
       - name: Publish
         env:
