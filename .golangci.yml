@@ -17,10 +17,6 @@ linters:
   exclusions:
     generated: strict
     presets: [std-error-handling]
-    rules:
-      - linters: [staticcheck] # these have a lint:ignore, which golangci-lint does not read
-        source: sqlite3\.(CreateModule|ExtensionInit)\(
-        text: SA1019
 
 issues:
   max-issues-per-linter: 0

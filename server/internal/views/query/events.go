@@ -19,8 +19,7 @@ import (
 // conditions; SQLite checks them again, so a read may return more than they select.
 
 func (r *reader) registerEvents() error {
-	//lint:ignore SA1019 its successor needs Go 1.27
-	return sqlite3.CreateModule(r.Conn, definition.EventsTable, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (eventsVTab, error) {
+	return r.CreateModule(definition.EventsTable, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (eventsVTab, error) {
 		columns := make([]string, len(eventColumns))
 		for i, c := range eventColumns {
 			columns[i] = schema.Quoted(c.Name) + " " + c.Declared()

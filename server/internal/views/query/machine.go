@@ -48,8 +48,7 @@ func machineOf(c *sqlite3.Conn) (*machine, error) {
 		m.env = env
 		return noExtension{}
 	}
-	//lint:ignore SA1019 its successor needs Go 1.27
-	if err := sqlite3.ExtensionInit(c, load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 }); err != nil {
+	if err := c.ExtensionInit(load, func() (_, _, _, _ int64) { return 0, 0, 0, 0 }); err != nil {
 		return nil, err
 	}
 	field := reflect.ValueOf(m.env.Module).Elem().FieldByName("memory")

@@ -26,8 +26,7 @@ func register[T sqlite3.VTab](r *reader, name string, vtab T, declaration string
 	if slices.Contains(r.virtual, name) {
 		return nil
 	}
-	//lint:ignore SA1019 its successor needs Go 1.27
-	err := sqlite3.CreateModule(r.Conn, name, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (T, error) { //nolint:staticcheck // as above
+	err := r.CreateModule(name, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (T, error) {
 		return vtab, db.DeclareVTab(declaration)
 	})
 	if err != nil {
