@@ -14,9 +14,6 @@ var launcher []byte
 
 // Each target has its own npm packages, so that one lockfile can list them all. No package depends on
 // another: npm would ask the public registry for it. deploy/publish adds the dependencies of @firndb/cli.
-//
-// Only one installed package may declare the command. npm 10 removes it together with any other
-// that it skips as another platform's (https://github.com/npm/cli/issues/4362).
 
 // npmCommand makes @firndb/cli, which has the command and runs the binary of @firndb/cli-OS-CPU.
 func (r Release) npmCommand() (archive.File, error) {

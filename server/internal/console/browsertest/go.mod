@@ -1,10 +1,10 @@
 module github.com/firndb/firn/server/internal/console/browsertest
 
-go 1.26.0
+go 1.27.0
 
 require (
-	github.com/chromedp/cdproto v0.161.4
-	github.com/chromedp/chromedp v0.24.8
+	github.com/chromedp/cdproto v0.162.8
+	github.com/chromedp/chromedp v0.25.0
 	github.com/firndb/firn v0.0.0
 )
 
