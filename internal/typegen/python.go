@@ -15,13 +15,13 @@ const pythonMargin = 88
 // pythonReserved has the keywords, and the names that the module's own code uses.
 const pythonReserved = `False None True and as assert async await break class continue def del elif else except finally for from global
 	if import in is lambda nonlocal not or pass raise return try while with yield
-	Annotated AnyEvent Constraints Decimal Final Folds Groups Literal TypeAlias UUID
+	Annotated AnyEvent Constraints Decimal Final Folds Groups Literal UUID
 	bool bytes dataclass dict dt firn float int list object str tuple`
 
 // pythonImports has the statement that each name needs, in the order in which they are written.
 var pythonImports = [][2]string{
 	{"dt", "import datetime as "}, {"dataclass", "from dataclasses import "}, {"Decimal", "from decimal import "},
-	{"Annotated Final Literal TypeAlias", "from typing import "}, {"UUID", "from uuid import "},
+	{"Annotated Final Literal", "from typing import "}, {"UUID", "from uuid import "},
 }
 
 type python struct {
@@ -180,7 +180,7 @@ func (w *python) writeRoot(name string, t *schematype.Type, decorate func(shape)
 		}
 	}
 	if !isRecord(t) {
-		fmt.Fprintf(w, "\n\n%s: %s = %s\n", name, w.use("TypeAlias"), w.annotation(sh))
+		fmt.Fprintf(w, "\n\ntype %s = %s\n", name, w.annotation(sh))
 	}
 }
 
