@@ -202,7 +202,7 @@ final class RemovalLog {
             .completeOnTimeout(true, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
     try (Subscription<Payload> updates =
         firn.follow(layout.select(NO_EVENTS)).erasures().checkpoint(after).open()) {
-      var unused = deadline.thenRun(updates::close);
+      var _ = deadline.thenRun(updates::close);
       for (Update<Payload> update : updates) {
         if (update instanceof Update.Progress) {
           page.add(update);

@@ -89,7 +89,7 @@ record Component(DeclaredType type, boolean nullable, boolean hasDefault) {
     if (arguments.size() != (value instanceof Map ? 2 : 1)) {
       return; // the items have no declared type
     }
-    DeclaredType itemType = arguments.get(arguments.size() - 1);
+    DeclaredType itemType = arguments.getLast();
     if (itemType.raw() == WildcardType.class) {
       itemType = itemType.arguments().get(0);
     }
@@ -103,14 +103,13 @@ record Component(DeclaredType type, boolean nullable, boolean hasDefault) {
   }
 
   private static Collection<?> items(Object value) {
-    if (value instanceof Map<?, ?> map) {
-      return map.values();
-    } else if (value instanceof Object[] array) {
-      return Arrays.asList(array);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.stream().toList();
-    }
-    return value instanceof Collection<?> collection ? collection : List.of();
+    return switch (value) {
+      case Map<?, ?> map -> map.values();
+      case Object[] array -> Arrays.asList(array);
+      case Optional<?> optional -> optional.stream().toList();
+      case Collection<?> collection -> collection;
+      default -> List.of();
+    };
   }
 
   private static boolean takesNull(DeclaredType item) {

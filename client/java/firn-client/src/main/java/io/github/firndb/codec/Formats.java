@@ -55,7 +55,7 @@ final class Formats {
   }
 
   private static void checkPlain(Class<?> type, Json value) {
-    var unused = requireNonNull(Scalars.reader(type)).apply(value);
+    var _ = requireNonNull(Scalars.reader(type)).apply(value);
   }
 
   /** Jackson reads 31 February as the last day of that month. */

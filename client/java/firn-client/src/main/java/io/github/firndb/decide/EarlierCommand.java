@@ -307,7 +307,7 @@ final class EarlierCommand {
         (stream, written) -> {
           List<UUID> ids = written.stream().map(Event::id).toList();
           streams.put(
-              stream, new Appended.Written(written.get(written.size() - 1).revision(), ids));
+              stream, new Appended.Written(written.getLast().revision(), ids));
         });
     return repeated(endOf(events), events.get(0).time(), streams);
   }
@@ -326,7 +326,7 @@ final class EarlierCommand {
   }
 
   private static Position endOf(List<Event<Payload>> events) {
-    return events.get(events.size() - 1).position();
+    return events.getLast().position();
   }
 
   private static List<Event<Payload>> eventsOf(Json page) {

@@ -29,7 +29,7 @@ final class Declaration {
 
   private record History(List<Version> versions, boolean managed) {
     Version latest() {
-      return versions.isEmpty() ? Version.NONE : versions.get(versions.size() - 1);
+      return versions.isEmpty() ? Version.NONE : versions.getLast();
     }
   }
 

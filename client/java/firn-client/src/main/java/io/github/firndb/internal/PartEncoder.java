@@ -38,22 +38,18 @@ public final class PartEncoder {
     List<Json> conditions = new ArrayList<>();
     List<Json> schedules = new ArrayList<>();
     for (Part part : parts) {
-      if (part instanceof NewEvent event) {
-        if (command != null && event.id() == null) {
-          events.add(event.id(command.eventId(events.size())).toJson(codec));
-        } else {
-          events.add(event.toJson(codec));
-        }
-      } else if (part instanceof Check check) {
-        conditions.add(
-            Json.object()
-                .put("stream", check.stream())
-                .put("expect", Params.expect(check.expect()))
-                .build());
-      } else if (part instanceof Unless unless) {
-        conditions.add(condition(unless));
-      } else {
-        schedules.add(schedule(requireNonNull(part, "part"), command, codec));
+      switch (requireNonNull(part, "part")) {
+        case NewEvent event when command != null && event.id() == null ->
+            events.add(event.id(command.eventId(events.size())).toJson(codec));
+        case NewEvent event -> events.add(event.toJson(codec));
+        case Check check ->
+            conditions.add(
+                Json.object()
+                    .put("stream", check.stream())
+                    .put("expect", Params.expect(check.expect()))
+                    .build());
+        case Unless unless -> conditions.add(condition(unless));
+        default -> schedules.add(schedule(part, command, codec));
       }
     }
     return Json.object()

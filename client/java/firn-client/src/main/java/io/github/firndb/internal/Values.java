@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,11 +76,7 @@ public final class Values {
     } else if (value instanceof Optional<?> optional) {
       return optional.stream().toList();
     } else if (value.getClass().isArray()) {
-      List<@Nullable Object> items = new ArrayList<>();
-      for (int i = 0; i < Array.getLength(value); i++) {
-        items.add(Array.get(value, i));
-      }
-      return items;
+      return IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList();
     }
     return isStandard(value.getClass()) ? null : classAndFields(value);
   }

@@ -32,24 +32,17 @@ final class Converter {
   private Converter() {}
 
   static Json convert(@Nullable Object value, int depth) {
-    if (value == null) {
-      return Json.NULL;
-    } else if (value instanceof Json json) {
-      return json;
-    } else if (value instanceof String text) {
-      return Json.ofString(text);
-    } else if (value instanceof Boolean flag) {
-      return Json.ofBoolean(flag);
-    } else if (value instanceof Number number) {
-      return Json.ofNumber(Numbers.format(number));
-    } else if (value instanceof Map<?, ?> map) {
-      return object(map, depth + 1);
-    } else if (value instanceof Collection<?> items) {
-      return array(items, depth + 1);
-    } else if (value instanceof Object[] items) {
-      return array(Arrays.asList(items), depth + 1);
-    }
-    return Json.ofString(text(value));
+    return switch (value) {
+      case null -> Json.NULL;
+      case Json json -> json;
+      case String text -> Json.ofString(text);
+      case Boolean flag -> Json.ofBoolean(flag);
+      case Number number -> Json.ofNumber(Numbers.format(number));
+      case Map<?, ?> map -> object(map, depth + 1);
+      case Collection<?> items -> array(items, depth + 1);
+      case Object[] items -> array(Arrays.asList(items), depth + 1);
+      default -> Json.ofString(text(value));
+    };
   }
 
   static void checkDepth(int depth) {
@@ -59,23 +52,20 @@ final class Converter {
   }
 
   private static String text(Object value) {
-    if (value instanceof UUID || value instanceof LocalDate || value instanceof CharSequence) {
-      return value.toString();
-    } else if (value instanceof Enum<?> constant) {
-      return constant.name();
-    } else if (value instanceof Instant time) {
-      return time.get(ChronoField.NANO_OF_SECOND) % 1000 == 0
-          ? MICROSECONDS.format(time)
-          : time.toString();
-    } else if (value instanceof OffsetDateTime time) {
-      return text(time.toInstant());
-    } else if (value instanceof ZonedDateTime time) {
-      return text(time.toInstant());
-    }
-    throw new JsonException(
-        "a "
-            + value.getClass().getTypeName()
-            + " has no JSON form; pass a string, number, boolean, Instant, UUID, list or map");
+    return switch (value) {
+      case UUID _, LocalDate _, CharSequence _ -> value.toString();
+      case Enum<?> constant -> constant.name();
+      case Instant time ->
+          time.get(ChronoField.NANO_OF_SECOND) % 1000 == 0
+              ? MICROSECONDS.format(time)
+              : time.toString();
+      case OffsetDateTime time -> text(time.toInstant());
+      case ZonedDateTime time -> text(time.toInstant());
+      default ->
+          throw new JsonException(
+              "a %s has no JSON form; pass a string, number, boolean, Instant, UUID, list or map"
+                  .formatted(value.getClass().getTypeName()));
+    };
   }
 
   private static Json object(Map<?, ?> map, int depth) {

@@ -107,13 +107,12 @@ public final class Sql {
   }
 
   private static Json argument(@Nullable Object value) {
-    if (value instanceof BigDecimal decimal && decimal.scale() == 0) {
-      return Json.parse(decimal + "e0"); // a node takes 100 for an integer, and would divide it so
-    } else if (value instanceof Position position) {
-      return Json.of(position.value());
-    } else if (value instanceof Revision revision) {
-      return Json.of(revision.value());
-    }
-    return Json.of(value);
+    return switch (value) {
+      // A node takes 100 for an integer, and would divide it so.
+      case BigDecimal decimal when decimal.scale() == 0 -> Json.parse(decimal + "e0");
+      case Position position -> Json.of(position.value());
+      case Revision revision -> Json.of(revision.value());
+      case null, default -> Json.of(value);
+    };
   }
 }

@@ -164,7 +164,7 @@ class WorkerCrashTest {
                   journal.write((event.stream() + " " + event.revision() + "\n").getBytes(UTF_8));
                   Thread.sleep(1);
                 });
-        var unused = System.in.readAllBytes(); // until the test's process ends
+        var _ = System.in.readAllBytes(); // until the test's process ends
       }
     }
   }

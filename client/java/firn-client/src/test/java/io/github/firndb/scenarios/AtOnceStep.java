@@ -62,7 +62,7 @@ final class AtOnceStep {
   private HttpRelay.@Nullable Reply relay(HttpRelay.Request request, Supplier<HttpRelay.Reply> node)
       throws InterruptedException {
     if (request.route().equals("append")) {
-      var unused = shared.await(2, TimeUnit.SECONDS);
+      var _ = shared.await(2, TimeUnit.SECONDS);
     }
     if (!request.route().equals("appends")) {
       return node.get();

@@ -41,39 +41,33 @@ final class Results {
   }
 
   static Json of(@Nullable Object value) {
-    if (value instanceof Position position) {
-      return Json.of(position.value());
-    } else if (value instanceof Revision revision) {
-      return Json.of(revision.value());
-    } else if (value instanceof Instant time) {
-      return Json.of(time.toString());
-    } else if (value instanceof Duration duration) {
-      return Json.of(duration.toString().replace("PT", "").toLowerCase(Locale.ROOT));
-    } else if (value instanceof Expect expect) {
-      return Json.of(expect.toString());
-    } else if (value instanceof Enum<?> constant) {
-      return Json.of(constant.name().toLowerCase(Locale.ROOT));
-    } else if (value instanceof Optional<?> optional) {
-      return of(optional.orElse(null));
-    } else if (value instanceof Collection<?> items) {
-      return Json.of(items.stream().map(Results::of).toList());
-    } else if (value instanceof Map<?, ?> map) {
-      Json.Builder fields = Json.object();
-      map.forEach((name, field) -> fields.put((String) name, of(field)));
-      return fields.build();
-    } else if (value instanceof Appended.Written written) {
-      return of(written.revision());
-    } else if (value instanceof Appended appended) {
-      return fields(appended)
-          .put("schedules", of(appended.schedules().values()))
-          .put("doomed", of(appended.doomed().keySet()))
-          .build();
-    } else if (value instanceof Recurrence rule) {
-      return fields(rule).put("every", of(rule.interval())).build();
-    } else if (value instanceof FailedConstraint failed && failed.difference() != null) {
-      return fields(failed).put("difference", failed.difference().toPlainString()).build();
-    }
-    return value instanceof Record record ? fields(record).build() : Json.of(value);
+    return switch (value) {
+      case Position position -> Json.of(position.value());
+      case Revision revision -> Json.of(revision.value());
+      case Instant time -> Json.of(time.toString());
+      case Duration duration ->
+          Json.of(duration.toString().replace("PT", "").toLowerCase(Locale.ROOT));
+      case Expect expect -> Json.of(expect.toString());
+      case Enum<?> constant -> Json.of(constant.name().toLowerCase(Locale.ROOT));
+      case Optional<?> optional -> of(optional.orElse(null));
+      case Collection<?> items -> Json.of(items.stream().map(Results::of).toList());
+      case Map<?, ?> map -> {
+        Json.Builder fields = Json.object();
+        map.forEach((name, field) -> fields.put((String) name, of(field)));
+        yield fields.build();
+      }
+      case Appended.Written written -> of(written.revision());
+      case Appended appended ->
+          fields(appended)
+              .put("schedules", of(appended.schedules().values()))
+              .put("doomed", of(appended.doomed().keySet()))
+              .build();
+      case Recurrence rule -> fields(rule).put("every", of(rule.interval())).build();
+      case FailedConstraint failed when failed.difference() != null ->
+          fields(failed).put("difference", failed.difference().toPlainString()).build();
+      case Record record -> fields(record).build();
+      case null, default -> Json.of(value);
+    };
   }
 
   static Json ofError(FirnException error) {

@@ -83,8 +83,7 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
     var terminations =
         stopTaking().stream().map(Worker::termination).toArray(CompletableFuture<?>[]::new);
     // A worker that failed has logged why.
-    var unused =
-        CompletableFuture.allOf(terminations).whenComplete((result, failure) -> callback.run());
+    var _ = CompletableFuture.allOf(terminations).whenComplete((_, _) -> callback.run());
   }
 
   private List<Worker> stopTaking() {

@@ -218,7 +218,7 @@ class SharedAppendsTest {
   private void occupy(Session caller) {
     for (int i = 0; i < 2; i++) {
       Json body = body(-numbers.incrementAndGet());
-      var unused = node.inBackground(() -> caller.call(Call.append(body).patience(PATIENT)));
+      var _ = node.inBackground(() -> caller.call(Call.append(body).patience(PATIENT)));
       eventually(
           () ->
               assertThat(node.received("append"))
