@@ -143,7 +143,7 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
       LateReads reads = append.sendBeforeCommit(context);
       context.putResource(lateReadsKey, reads);
       committing.add(reads);
-      context.doFinally(unused -> committing.remove(reads));
+      context.doFinally(_ -> committing.remove(reads));
     }
     return CompletableFuture.completedFuture(append);
   }

@@ -91,7 +91,7 @@ final class LiveStream implements MessageStream<EventMessage> {
   /** Returns the error only after the events before it, because a processor stops on seeing it. */
   @Override
   public Optional<Throwable> error() {
-    return Optional.ofNullable(error).filter(unused -> !hasNextAvailable());
+    return Optional.ofNullable(error).filter(_ -> !hasNextAvailable());
   }
 
   @Override

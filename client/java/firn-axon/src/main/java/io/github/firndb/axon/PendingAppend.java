@@ -78,7 +78,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
   LateReads sendBeforeCommit(ProcessingContext context) {
     // Up to Axon 5.0.2, only the root context can list its resources, and runOn returns it.
     ProcessingContext root =
-        context.runOn(LAST, unused -> checkAllSent()) instanceof ProcessingContext returned
+        context.runOn(LAST, _ -> checkAllSent()) instanceof ProcessingContext returned
             ? returned
             : context;
     var reads = new LateReads(root);
@@ -86,7 +86,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
     unit = root;
     root.on(
         BEFORE_COMMIT,
-        unused -> {
+        _ -> {
           ClosedQueue.replace(events, root);
           return commit();
         });

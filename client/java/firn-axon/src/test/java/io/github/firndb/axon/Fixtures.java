@@ -70,7 +70,7 @@ final class Fixtures {
     List<MessageStream.Entry<EventMessage>> entries = new ArrayList<>();
     engine
         .source(SourcingCondition.conditionFor(criteria))
-        .reduce(true, (unused, entry) -> entries.add(entry))
+        .reduce(true, (_, entry) -> entries.add(entry))
         .join();
     ConsistencyMarker marker = entries.removeLast().getResource(ConsistencyMarker.RESOURCE_KEY);
     return new Sourced(

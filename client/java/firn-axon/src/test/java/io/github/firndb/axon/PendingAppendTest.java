@@ -102,7 +102,7 @@ class PendingAppendTest {
                     context -> {
                       publish(context, "a");
                       context.onPrepareCommit(
-                          unused -> CompletableFuture.failedFuture(new SQLException()));
+                          _ -> CompletableFuture.failedFuture(new SQLException()));
                     }))
         .hasCauseInstanceOf(SQLException.class);
 
@@ -146,7 +146,7 @@ class PendingAppendTest {
     Consumer<ProcessingContext> handler =
         context -> {
           engine.appendEvents(AppendCondition.none(), context, events).join();
-          context.runOnAfterCommit(unused -> events.add(newEvent("late")));
+          context.runOnAfterCommit(_ -> events.add(newEvent("late")));
         };
 
     assertThatThrownBy(() -> run(handler)).hasMessageContaining("is not stored");
@@ -160,7 +160,7 @@ class PendingAppendTest {
                 context -> {
                   publish(context, "cause");
                   context.runOnPrepareCommit(
-                      unused -> {
+                      _ -> {
                         load(context, 2).join();
                         append(engine, newEvent("theirs", account(2)));
                         publish(context, "effect");
