@@ -61,4 +61,6 @@ class Tokens:
         self.ends.append(now + LIFETIME_SECONDS)
         claims = {"iss": self.provider.url, "aud": self.audience, "sub": "ann", "jti": uuid4().hex}
         claims_with_times = claims | {"iat": now, "exp": now + LIFETIME_SECONDS}
-        return jwt.encode(claims_with_times, key.private, "ES256", headers={"kid": key.id})
+        return jwt.encode(
+            claims_with_times, jwt.Key.load(key.private, "ES256"), "ES256", headers={"kid": key.id}
+        )

@@ -2,6 +2,7 @@
 
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import httpx
 import pytest
@@ -73,9 +74,17 @@ def test_a_read_of_a_stream_has_no_hole(db: Firn, before: int, backwards: bool) 
         next(events)
 
 
-@pytest.mark.parametrize(
-    "text", [b"[" * 9000 + b"]" * 9000, b"9" * 5000, b"1e" + b"9" * 20], ids=["deep", "long", "huge"]
-)
+def test_json_too_deep_for_the_stack_fails_only_its_event(db: Firn) -> None:
+    text = b"[" * 9000 + b"]" * 9000
+    usual = threading.stack_size(512 * 1024)
+    try:
+        with ThreadPoolExecutor() as pool:
+            pool.submit(test_json_beyond_python_fails_only_its_event, db, text).result()
+    finally:
+        threading.stack_size(usual)
+
+
+@pytest.mark.parametrize("text", [b"9" * 5000, b"1e" + b"9" * 20], ids=["long", "huge"])
 def test_json_beyond_python_fails_only_its_event(db: Firn, text: bytes) -> None:
     stream, tricky = f"odd-{len(text)}", {"data": ['\\"],{:', {}]}
     plain = NewEvent(stream, "A", tricky)

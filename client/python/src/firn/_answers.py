@@ -36,7 +36,7 @@ def parse_answer(text: bytes, field: str = "", depth: int = 0) -> Any:
     except JSONDecodeError, UnicodeDecodeError:
         raise
     except RecursionError:
-        reason = "it is nested too deeply; flatten it, or see sys.setrecursionlimit"
+        reason = "it is nested too deeply; flatten it, or read it in a thread with a larger stack"
     except InvalidOperation:
         reason = "an exponent is too large for Decimal; store the number as a string"
     except ValueError:
