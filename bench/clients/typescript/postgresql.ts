@@ -37,7 +37,7 @@ export function postgresqlStore(run: Run): Store {
 
   async function consume(wanted: number, pageSize: number, count: Count, checkpoint?: string) {
     let position: unknown = 0;
-    for (let seen = 0; seen < wanted; ) {
+    for (let seen = 0; seen < wanted;) {
       const rows = await run("page", [position, Math.min(pageSize, wanted - seen)]);
       if (rows.length === 0) throw new Error(`the table has only ${seen} events`);
       for (const row of rows) count(eventOf(row).quantity);

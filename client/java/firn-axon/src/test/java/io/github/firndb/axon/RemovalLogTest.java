@@ -135,7 +135,7 @@ class RemovalLogTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void warnsOnceOfTagsThatItCannotCheck(boolean restarted) {
-    var shared = restarted ? new FirnEventStorageEngine(firn, CONVERTER, prefix) : engine;
+    final var shared = restarted ? new FirnEventStorageEngine(firn, CONVERTER, prefix) : engine;
     firn.append(NewEvent.of(prefix + "import", "Noted", Json.parse("{}")).tags("account:3"));
     erase("account:3", "tags: [account]");
     List<String> messages = new CopyOnWriteArrayList<>();
