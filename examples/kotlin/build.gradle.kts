@@ -1,6 +1,6 @@
 plugins {
-    kotlin("jvm") version "2.5.0"
-    kotlin("plugin.spring") version "2.5.0"
+    kotlin("jvm") version "2.4.21"
+    kotlin("plugin.spring") version "2.4.21"
     application
 }
 
