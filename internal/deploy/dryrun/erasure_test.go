@@ -95,11 +95,8 @@ func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
 	if r, err := Fold(t.Context(), db, fold, o); err != nil || r.Failed != 1 || r.Failures[0].Position != 2 {
 		t.Errorf("the fold: %+v, %v; want a failure at 2", r, err)
 	}
-	schema, err := upcaster.NewSchema([]byte(nameSchema))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r, err := ErasedSchema(t.Context(), db, Schema{Schema: schema, Type: "Joined", Version: 1}, o); err != nil || r.Failed != 1 || r.Failures[0].Event.Position != 1 {
+	compile := func() (*upcaster.Schema, error) { return upcaster.NewSchema([]byte(nameSchema)) }
+	if r, err := ErasedSchema(t.Context(), db, Schema{Compile: compile, Type: "Joined", Version: 1}, o); err != nil || r.Failed != 1 || r.Failures[0].Event.Position != 1 {
 		t.Errorf("the schema: %+v, %v; want a failure at 1", r, err)
 	}
 }
