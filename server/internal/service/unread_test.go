@@ -25,11 +25,11 @@ func defined(class command.Class, name, text string) engine.Definition {
 // TestAnUnreadableUpcasterStopsWhatItIsForAlone shows events of three categories
 // beside an upcaster that a newer release wrote.
 func TestAnUnreadableUpcasterStopsWhatItIsForAlone(t *testing.T) {
-	sh := newShapes(1, []engine.Definition{
+	sh := new(model).next([]engine.Definition{
 		defined(command.ClassUpcaster, "v", "upcaster: v\ncategory: order\nsteps: [{type: T, from: 1, to: 1, renameType: New}]"),
 		defined(command.ClassUpcaster, "w", "upcaster: w\ncategory: cart\nsteps: [{type: A, from: 1, to: 1, renameType: B}]"),
 		defined(command.ClassUpcaster, "u", "upcaster: u\ncategory: cart\nsteps: [{type: T, from: 1, to: 1, newKey: 1}]"),
-	}, nil, nil)
+	}, nil).all()
 	for _, test := range []struct {
 		stream, typ string
 		fault       bool
@@ -57,9 +57,9 @@ func TestAnUnreadableUpcasterStopsWhatItIsForAlone(t *testing.T) {
 }
 
 func TestAnUnreadableFoldDoesNotLetAnotherAnswer(t *testing.T) {
-	sh := newShapes(1, nil, nil, []engine.Definition{
+	sh := new(model).next(nil, []engine.Definition{
 		defined(command.ClassFold, "f", "\uFFFD\uFFFD"+strings.Join(strings.Split("category: order", ""), "\x00")+"\x00"),
-	})
+	}).all()
 	if _, err := sh.fold("order-1", ""); !errors.Is(err, firn.ErrProgram) {
 		t.Errorf("the fold of order-1: %v", err)
 	}
@@ -77,9 +77,9 @@ func TestAnUnreadableFoldDoesNotLetAnotherAnswer(t *testing.T) {
 }
 
 func TestAnUnreadableSchemaRefusesWhatItIsForAlone(t *testing.T) {
-	sh := newShapes(1, nil, []engine.Definition{
+	sh := new(schemas).next(1, []engine.Definition{
 		defined(command.ClassSchema, "s", `{"type":"T","version":2,"category":"order","schema":{},"newKey":1}`),
-	}, nil)
+	})
 	for stream, refused := range map[string]bool{"order-1": true, "cart-1": false} {
 		err := sh.fits(stream, &record.Draft{Type: []byte("T"), Schema: 2, Data: []byte("1")})
 		if errors.Is(err, firn.ErrProgram) != refused {
