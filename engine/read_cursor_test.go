@@ -244,6 +244,7 @@ var waysToRead = []struct {
 	}},
 	{"kept", keeps, func(s *lossStore) eventSeq {
 		from := firn.Revision(700) // an archived layer has scavenged events until it is rewritten
+		//nolint:errcheck // the read below is what is tested
 		for e := range eventsOfRecords(s.Engine().RecordsWithHidden(s.t.Context(), firn.Query{All: true, StreamPrefixes: []string{"a-1"}, Limit: 1})) {
 			from = e.Revision
 		}

@@ -83,7 +83,8 @@ func TestRangesPassTheVectorsOfAge(t *testing.T) {
 
 // A range has the right bytes or fails, and it is short only if the library accepts the object's end.
 func TestRangesAgreeWithTheLibrary(t *testing.T) {
-	key, err := age.GenerateX25519Identity()
+	//lint:ignore SA1019 users have such keys
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // as above
 	must(t, err)
 	stored, data := buckettest.NewMemory(time.Now), random(3*ageChunk)
 	b := withKey(t, stored, write(t, key.String()))

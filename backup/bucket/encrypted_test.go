@@ -97,7 +97,8 @@ func TestAnEncryptedRangeTakesOneRoundTrip(t *testing.T) {
 }
 
 func TestKeyFiles(t *testing.T) {
-	old, err := age.GenerateX25519Identity()
+	//lint:ignore SA1019 users have such keys
+	old, err := age.GenerateX25519Identity() //nolint:staticcheck // as above
 	must(t, err)
 	hybrid, err := age.GenerateHybridIdentity()
 	must(t, err)

@@ -63,7 +63,8 @@ func historyIn(t *testing.T, line string) string {
 
 func newKeyFile(t *testing.T) (path, key string) {
 	t.Helper()
-	identity, err := age.GenerateX25519Identity()
+	//lint:ignore SA1019 users have such keys
+	identity, err := age.GenerateX25519Identity() //nolint:staticcheck // as above
 	if err != nil {
 		t.Fatal(err)
 	}

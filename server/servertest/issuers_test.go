@@ -158,7 +158,7 @@ func TestTenantsOfAProvider(t *testing.T) {
 	var audit string
 	testenv.Await(t, "the audit has the refusal", func() bool {
 		audit = ""
-		for e := range s.admin.Read(t.Context(), firn.Query{Stream: firn.AuditStream}) {
+		for e := range s.admin.Read(t.Context(), firn.Query{Stream: firn.AuditStream}) { //nolint:errcheck // Await tries again
 			audit += string(e.Data)
 		}
 		return strings.Contains(audit, "audience is") && strings.Contains(audit, `"customer:acme:ann"`)

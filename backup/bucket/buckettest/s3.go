@@ -56,7 +56,8 @@ func Serve(t testing.TB, handler http.Handler) string {
 // KeyFile returns a file with a new key.
 func KeyFile(t testing.TB) string {
 	t.Helper()
-	key, err := age.GenerateX25519Identity()
+	//lint:ignore SA1019 users have such keys
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // as above
 	if err != nil {
 		t.Fatal(err)
 	}

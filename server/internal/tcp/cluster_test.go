@@ -65,7 +65,10 @@ func (w *warnedClient) appendOne(ctx context.Context) error {
 func wantEvents(t *testing.T, store firn.Store, want int) {
 	t.Helper()
 	got := 0
-	for range store.Read(t.Context(), firn.Query{All: true}) {
+	for _, err := range store.Read(t.Context(), firn.Query{All: true}) {
+		if err != nil {
+			t.Fatal(err)
+		}
 		got++
 	}
 	if got != want {

@@ -221,7 +221,7 @@ func TestWatchesAndQueriesHaveTheirOwnSlots(t *testing.T) {
 		ask()
 	}
 	besideEndless(func(ctx context.Context, q firn.SQLQuery) {
-		for range n.views.WatchSQL(ctx, q) {
+		for range n.views.WatchSQL(ctx, q) { //nolint:errcheck // it is only load, and ends when cancelled
 		}
 	}, func() { n.want(`SELECT 1`, `[[1]]`) })
 	besideEndless(func(ctx context.Context, q firn.SQLQuery) {
@@ -238,7 +238,7 @@ func TestQuickWatchesPassSlowOnes(t *testing.T) {
 	t.Cleanup(slow.Wait)
 	for i := range query.RunningMax {
 		slow.Go(func() {
-			for range n.views.WatchSQL(t.Context(), firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) {
+			for range n.views.WatchSQL(t.Context(), firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) { //nolint:errcheck // it is only load, and ends when cancelled
 			}
 		})
 	}

@@ -97,7 +97,7 @@ func (w *Watcher) waitForEvents(ctx context.Context) error {
 			if !changesEntries && !w.names[filepath.Base(e.Name)] {
 				continue // such as a log that is written beside the files
 			}
-		case <-w.notify.Errors: // events were lost
+		case <-w.notify.Errors: //nolint:errcheck // any error means that events were lost
 		}
 		if due == nil {
 			due = time.After(quiet)
