@@ -249,8 +249,8 @@ func TestMergeFails(t *testing.T) {
 	binary.ContentType = "image/png"
 	for want, e := range map[string]firn.Event{
 		`the fold merge fails at revision 1 of stream "order-42" (position 11, type "Scanned"): its data is not JSON, so it cannot be merged (its content type is image/png)`: binary,
-		`its data is not JSON, so it cannot be merged: not JSON at byte 5`:                                                                                                    event(1, "T", `{"a":x}`),
-		`its data cannot be merged: at byte 128 it is nested deeper than 128`:                                                                                                 event(1, "T", strings.Repeat("[", 200)+strings.Repeat("]", 200)),
+		`its data is not JSON, so it cannot be merged: not JSON at byte 5`:    event(1, "T", `{"a":x}`),
+		`its data cannot be merged: at byte 128 it is nested deeper than 128`: event(1, "T", strings.Repeat("[", 200)+strings.Repeat("]", 200)),
 		`not UTF-8`: event(1, "T", "{\"a\":\"\xff\"}"),
 	} {
 		for _, f := range mergeFolds(t) {

@@ -53,8 +53,8 @@ func TestReleasedOutputIsComparedByField(t *testing.T) {
 	for is, want := range map[string][]string{
 		`{"a":"x","n":2,"message":"other","list":[{"b":true},{"b":true,"c":1}],"new":1}`: nil,
 		`{"a":"y","n":"1","message":"m","list":[{"b":false},{}]}`:                        {"[].a", "[].list[].b", "[].n"},
-		`{"a":"x","n":1,"list":[]}`: {"[].list[]", "[].message"},
-		`[]`:                        {"[]"},
+		`{"a":"x","n":1,"list":[]}`:                                                      {"[].list[]", "[].message"},
+		`[]`:                                                                             {"[]"},
 	} {
 		got := changedFields("", parse(t, servertest.Ran{Out: is}), parse(t, servertest.Ran{Out: was}))
 		if !slices.Equal(got, want) {
