@@ -2,6 +2,7 @@ package isolation
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn"
@@ -33,8 +34,10 @@ func appendCredit(ctx context.Context, n *node, stream string) error {
 	return err
 }
 
+// appendOverHTTP has 2 kB, because a node does not let the smallest bodies wait.
 func appendOverHTTP(ctx context.Context, n *node, _ int) error {
-	_, err := n.post(ctx, "bolt", "/v1/append", firn.JSON, []byte(`{"events":[{"stream":"plain-bolt-0","type":"Credited"}]}`))
+	body := fmt.Appendf(nil, `{"events":[{"stream":"plain-bolt-0","type":"Credited","data":"%2000s"}]}`, "")
+	_, err := n.post(ctx, "bolt", "/v1/append", firn.JSON, body)
 	return err
 }
 

@@ -10,9 +10,9 @@ import (
 
 // Turnstile keeps the backlog of work out of Go's run queue, in which a small call would wait behind
 // all of it. Work calls [Pass] before each step of up to a few milliseconds. That costs almost nothing
-// until the run queue is long. Then the next goroutine holds its place until it has been through
-// the run queue once, and meanwhile the others line up behind it, by party. From then on, each wakes
-// the next when it gets a core itself.
+// until the run queue is long. Then each goroutine holds a place until it has been through the run
+// queue once, and meanwhile the others line up behind it, by party. If each only woke the next, they
+// would stay in a core's own queue, which Go prefers to goroutines that come back from the network.
 //
 // Nobody holds a place while working, so a step may take long or block.
 type Turnstile struct {
@@ -48,12 +48,8 @@ func (t *Turnstile) pass(ctx context.Context, p Party) {
 	}
 	t.inside.Add(1)
 	defer t.inside.Add(-1)
-	place, isFirst := t.places.TryAcquire(p)
-	if isFirst {
-		runtime.Gosched()
-	} else {
-		place, _ = t.places.Acquire(ctx, p) // Pass returns the error
-	}
+	place, _ := t.places.Acquire(ctx, p) // Pass returns the error
+	runtime.Gosched()
 	place.Release()
 }
 
