@@ -53,7 +53,7 @@ While bolt waits for its due schedules:
 Without acme:
   restart        After a restart, bolt appends once to an account of a million events.
 
-With the defaults it takes about 8 minutes and 3 GB of disk space. See
+With the defaults it takes about 5 minutes and 3 GB of disk space. See
 firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return c.runWorkloads(cmd, &r, o.Run) },
