@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -69,6 +70,7 @@ type visitor func(*lookup.Event) bool
 
 // cursor returns the events of a source that a query selects, and applies a lossPolicy.
 type cursor struct {
+	turn fair.Turn
 	// Set before the first event, then only read.
 	engine     *Engine
 	query      *firn.Query
@@ -108,7 +110,7 @@ func (e *Engine) openCursor(ctx context.Context, s *lookup.State, q *firn.Query,
 // verifies the node part of each, but not the client part.
 func (c *cursor) each(ctx context.Context, visit visitor) error {
 	for c.src != nil {
-		batch, err := c.engine.readBatch(ctx, c.state, c.src, c.batchSize())
+		batch, err := c.engine.readBatch(ctx, &c.turn, c.state, c.src, c.batchSize())
 		if err != nil {
 			return err
 		}
@@ -229,10 +231,11 @@ func (c *cursor) withoutHidden(s *lookup.State, events []lookup.Event) ([]lookup
 }
 
 // readBatch returns the next events of a source, with the replacements of erased ones.
-func (e *Engine) readBatch(ctx context.Context, s *lookup.State, src source, want int) (events []lookup.Event, err error) {
-	if err := fair.Pass(ctx); err != nil {
+func (e *Engine) readBatch(ctx context.Context, turn *fair.Turn, s *lookup.State, src source, want int) (events []lookup.Event, err error) {
+	if err := turn.Renew(ctx); err != nil {
 		return nil, err
 	}
+	defer turn.Spend(time.Now())
 	e.batches.Add(1)
 	e.readers.Add(1)
 	defer e.readers.Add(-1)

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/wakeup"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -55,6 +56,8 @@ type Follower struct {
 	// What the newest pass has evaluated visibility by.
 	evaluatedBy hiding
 	evaluatedAt time.Time
+
+	turn fair.Turn
 }
 
 // Followed is one event that a [Follower] returns.
@@ -228,7 +231,7 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 		f.src = src
 	}
 	f.scan.bound = b
-	return f.engine.readBatch(ctx, f.state, f.src, batchEvents)
+	return f.engine.readBatch(ctx, &f.turn, f.state, f.src, batchEvents)
 }
 
 // reached returns the position up to which a call of fill has read.

@@ -42,6 +42,23 @@ func Pass(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// Turn is for work of many steps that may be far cheaper than waiting. The zero value has just begun.
+type Turn struct{ spent time.Duration }
+
+const turnTime = 250 * time.Microsecond
+
+// Spend counts a step that has begun at some time, and ends now.
+func (t *Turn) Spend(since time.Time) { t.spent += time.Since(since) }
+
+// Renew is [Pass] if the steps have used up the turn.
+func (t *Turn) Renew(ctx context.Context) error {
+	if t.spent < turnTime {
+		return ctx.Err()
+	}
+	t.spent = 0
+	return Pass(ctx)
+}
+
 func (t *Turnstile) pass(ctx context.Context, p Party) {
 	if t.inside.Load() == 0 && !t.isCrowded() {
 		return

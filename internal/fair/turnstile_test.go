@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 func closedTurnstile(isCrowded bool) (*Turnstile, Place) {
@@ -76,4 +77,20 @@ func TestManyPlacesAtOnce(t *testing.T) {
 	if s.taken != 6 {
 		t.Errorf("%d places are taken, want 6", s.taken)
 	}
+}
+
+func TestCheapStepsShareATurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		gate, _ := closedTurnstile(true)
+		ctx, cancel := context.WithTimeout(gate.With(t.Context(), "p"), time.Hour)
+		defer cancel()
+		var turn Turn
+		steps := 0
+		for ; turn.Renew(ctx) == nil; steps++ {
+			turn.Spend(time.Now().Add(-turnTime / 10))
+		}
+		if steps != 10 {
+			t.Errorf("it waited after %d steps of a tenth of a turn", steps)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/usage"
 )
 
@@ -32,6 +33,9 @@ func (s asStreams) RegisterService(unary *grpc.ServiceDesc, server any) {
 	s.Server.RegisterService(&service, server)
 }
 
+// manyCalls is the number of open calls from which each waits for a turn before it starts.
+const manyCalls = 256
+
 func (d *Door) call(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) (err error) {
 	ctx, method := stream.Context(), info.FullMethod
 	var meter *usage.Meter
@@ -45,6 +49,10 @@ func (d *Door) call(server any, stream grpc.ServerStream, info *grpc.StreamServe
 		defer meter.Release()
 	}
 	meter.AddRequests(1)
+	defer d.calls.Add(-1)
+	if d.calls.Add(1) > manyCalls {
+		_ = fair.Pass(ctx) // the handler meets the error too
+	}
 	stream = &callerStream{
 		ServerStream: stream, raw: grpc.ServerTransportStreamFromContext(ctx).(rawStream), ctx: ctx, meter: meter,
 		receiving: d.receiving, bytesMax: bytesMax, isDuplex: info.IsClientStream && info.IsServerStream,

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -63,6 +64,7 @@ type Door struct {
 	stop     context.CancelFunc
 
 	running   sync.WaitGroup
+	calls     atomic.Int64    // that are open
 	appending *fair.Budget    // see appendingMax
 	receiving *fair.Semaphore // see receivingKiBMax
 	leaders   leaders

@@ -46,7 +46,6 @@ type callerStream struct {
 	isDuplex  bool // it stays open, and is mostly idle
 
 	release                      atomic.Pointer[func()] // frees the room of the last message
-	sent                         int                    // messages
 	receivingSince, sendingSince time.Time
 }
 
@@ -93,6 +92,7 @@ func (s *callerStream) read() (data mem.BufferSlice, err error) {
 			return nil, status.FromContextError(err).Err()
 		}
 		defer abortIfStalled(s.ctx).Stop()
+		_ = fair.Pass(s.ctx) // reading meets the error too
 	}
 	if data, err = s.raw.Read(size); err != nil {
 		return nil, brokenOff(err)
@@ -130,7 +130,9 @@ func (s *callerStream) leaveRoom() {
 
 // renewTurn ends a turn that has lasted a millisecond, because the call has worked or has waited for its client.
 func (s *callerStream) renewTurn(since *time.Time) {
-	if time.Since(*since) > time.Millisecond {
+	if since.IsZero() {
+		*since = time.Now()
+	} else if time.Since(*since) > time.Millisecond {
 		_ = fair.Pass(s.ctx) // the handler meets the error too
 		*since = time.Now()
 	}
@@ -141,9 +143,7 @@ func (s *callerStream) SendMsg(m any) error {
 		s.leaveRoom()
 	}
 	s.meter.AddSent(messageBytes(m))
-	if s.sent++; s.sent > 1 { // a single response ends its call
-		defer s.renewTurn(&s.sendingSince)
-	}
+	defer s.renewTurn(&s.sendingSince)
 	return s.ServerStream.SendMsg(m)
 }
 

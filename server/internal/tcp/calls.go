@@ -206,7 +206,7 @@ func (c *conn) free(body *wire.Buffer) {
 }
 
 // manyCalls is the number of calls on a connection from which each waits for a turn before it starts.
-const manyCalls = 32
+const manyCalls = 256
 
 // do handles the request and answers it.
 func (j job) do() {

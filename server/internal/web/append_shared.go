@@ -68,8 +68,10 @@ func (d *Door) handleLine(ctx context.Context, c *rest.Call) (result any, err er
 			err = firn.Errorf(firn.ErrUnknown, "the node failed during the append, so it may or may not have been applied; see the node's log")
 		}
 	}()
-	if err := fair.Pass(ctx); err != nil {
-		return nil, err
+	if len(c.Body) > smallBodyBytes {
+		if err := fair.Pass(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return c.Route.Handle(ctx, c)
 }
