@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -232,10 +231,10 @@ func (c *cursor) withoutHidden(s *lookup.State, events []lookup.Event) ([]lookup
 
 // readBatch returns the next events of a source, with the replacements of erased ones.
 func (e *Engine) readBatch(ctx context.Context, turn *fair.Turn, s *lookup.State, src source, want int) (events []lookup.Event, err error) {
-	if err := turn.Renew(ctx); err != nil {
+	if err := turn.BeginStep(ctx); err != nil {
 		return nil, err
 	}
-	defer turn.Spend(time.Now())
+	defer turn.EndStep()
 	e.batches.Add(1)
 	e.readers.Add(1)
 	defer e.readers.Add(-1)

@@ -43,21 +43,25 @@ func Pass(ctx context.Context) error {
 }
 
 // Turn is for work of many steps that may be far cheaper than waiting. The zero value has just begun.
-type Turn struct{ spent time.Duration }
+type Turn struct {
+	spent time.Duration
+	begun time.Time // of the last step
+}
 
 const turnTime = 250 * time.Microsecond
 
-// Spend counts a step that has begun at some time, and ends now.
-func (t *Turn) Spend(since time.Time) { t.spent += time.Since(since) }
-
-// Renew is [Pass] if the steps have used up the turn.
-func (t *Turn) Renew(ctx context.Context) error {
-	if t.spent < turnTime {
-		return ctx.Err()
+// BeginStep is [Pass] if the earlier steps have used up the turn.
+func (t *Turn) BeginStep(ctx context.Context) error {
+	err := ctx.Err()
+	if t.spent >= turnTime {
+		t.spent, err = 0, Pass(ctx)
 	}
-	t.spent = 0
-	return Pass(ctx)
+	t.begun = time.Now()
+	return err
 }
+
+// EndStep counts the time since BeginStep.
+func (t *Turn) EndStep() { t.spent += time.Since(t.begun) }
 
 func (t *Turnstile) pass(ctx context.Context, p Party) {
 	if t.inside.Load() == 0 && !t.isCrowded() {

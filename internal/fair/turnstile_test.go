@@ -86,8 +86,9 @@ func TestCheapStepsShareATurn(t *testing.T) {
 		defer cancel()
 		var turn Turn
 		steps := 0
-		for ; turn.Renew(ctx) == nil; steps++ {
-			turn.Spend(time.Now().Add(-turnTime / 10))
+		for ; turn.BeginStep(ctx) == nil; steps++ {
+			time.Sleep(turnTime / 10)
+			turn.EndStep()
 		}
 		if steps != 10 {
 			t.Errorf("it waited after %d steps of a tenth of a turn", steps)
