@@ -3,13 +3,18 @@
 package kurrent_test
 
 import (
+	"bytes"
+	"encoding/binary"
 	"fmt"
+	"io"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
@@ -49,4 +54,30 @@ func TestSlowClientsKeepNoAppendOut(t *testing.T) {
 		s.equal(call.Send(&pb.AppendReq{Options: expecting(fmt.Sprint(s.name, i), anyState)}), nil)
 	}
 	s.equal(s.append(s.name, noStream, event("T", "1")), "at 0")
+}
+
+func TestAppendThatEndsInsideAMessageStoresNothing(t *testing.T) {
+	s := newSession(t)
+	framed := func(m *pb.AppendReq) []byte {
+		b := must(proto.Marshal(m))
+		return append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(b))), b...)
+	}
+	whole := slices.Concat(framed(&pb.AppendReq{Options: expecting(s.name, anyState)}), framed(&pb.AppendReq{ProposedMessage: event("T", "1")}))
+	last := framed(&pb.AppendReq{ProposedMessage: event("T", "2")})
+	transport := &http.Transport{Protocols: new(http.Protocols)}
+	transport.Protocols.SetUnencryptedHTTP2(true)
+	defer transport.CloseIdleConnections()
+	for _, sent := range []int{2, 5, 9, len(last)} {
+		body := bytes.NewReader(slices.Concat(whole, last[:sent]))
+		r := must(http.NewRequestWithContext(s.ctx, http.MethodPost, "http://"+shared.KurrentDB+pb.Streams_Append_FullMethodName, body))
+		r.Header.Set("Content-Type", "application/grpc")
+		r.Header.Set("TE", "trailers")
+		response, err := transport.RoundTrip(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		must(io.Copy(io.Discard, response.Body))
+		s.equal(response.Body.Close(), nil)
+	}
+	s.equal(s.append(s.name, 1, event("T", "3")), "at 2") // only the last request was stored
 }
