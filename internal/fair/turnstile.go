@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// Turnstile keeps the backlog of work out of Go's run queue, in which a small call would wait behind
+// Turnstile keeps the backlog of work out of Go's run queue, in which a small call would wait for
 // all of it. Work calls [Pass] before each step of up to a few milliseconds. That costs almost nothing
 // until the run queue is long. Then each goroutine holds a place until it has been through the run
-// queue once, and meanwhile the others line up behind it, by party. If each only woke the next, they
+// queue once, and meanwhile the others wait, by party. If each only woke the next, they
 // would stay in a core's own queue, which Go prefers to goroutines that come back from the network.
 //
 // Nobody holds a place while working, so a step may take long or block.

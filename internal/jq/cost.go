@@ -1,6 +1,8 @@
 package jq
 
 import (
+	"strings"
+
 	"github.com/itchyny/gojq"
 
 	"github.com/firndb/firn"
@@ -16,13 +18,21 @@ const (
 // Cost counts the work of compiling new expressions, such as those of one definition.
 type Cost int
 
-// Add counts an expression, and refuses it if the sum is too high. A text that is no expression passes.
+// Add counts an expression, and refuses it if the sum is too high, or if gojq would misread a key in it.
+// A text that is no expression passes.
 func (c *Cost) Add(text string) error {
-	if len(text) < cheapBytes || len(text) > ExpressionBytes {
+	if len(text) < cheapBytes && !strings.Contains(text, "?") || len(text) > ExpressionBytes {
 		return nil
 	}
 	r := rewriter{conversions: newConversions(), uses: map[string]bool{}}
-	if query, err := gojq.Parse(text); err == nil && r.program(query) == nil {
+	isExpression := false
+	if query, err := gojq.Parse(text); err == nil {
+		isExpression = r.program(query) == nil
+	}
+	if isExpression && r.misreadsKey {
+		return firn.Errorf(firn.ErrInvalid, "the jq library would look for the key of `.a[.key]?` inside .a; write `.key as $key | .a[$key]?`")
+	}
+	if isExpression && len(text) >= cheapBytes {
 		*c += r.cost
 	}
 	if *c > costMax {

@@ -37,6 +37,7 @@ type rewriter struct {
 	depth       int
 	chain       int // operators around the part being rewritten
 	cost        Cost
+	misreadsKey bool
 	reach       map[string]*Reach // of the program's variables
 	named       map[string]*Reach // likewise; see Program.Named
 	inPath      bool              // the part being rewritten may be evaluated as a path

@@ -14,6 +14,7 @@ func (r *rewriter) term(t **gojq.Term) error {
 		return fmt.Errorf("it is nested more than %d levels deep", expressionDepth)
 	}
 	defer func() { r.depth-- }()
+	r.misreadsKey = r.misreadsKey || misreadsKey(*t)
 	suffixes := (*t).SuffixList
 	(*t).SuffixList = nil
 	if (*t).Type == gojq.TermTypeFunc {
