@@ -157,7 +157,7 @@ type Erasure struct {
 	// without a bucket, and before the nodes' files are cleaned. It is 9999-12-31 if no end is known.
 	BackupsUntil time.Time `json:"backups_until,omitzero"`
 
-	// OtherHistories were in the bucket then. They may hold the values, and never expire.
+	// OtherHistories are in the bucket, and may hold the values. They never expire.
 	OtherHistories []ID `json:"other_histories,omitempty"`
 
 	// StreamPrefixes are those of the request, sorted. Rules has them too, and StreamCount is the

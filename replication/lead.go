@@ -41,9 +41,21 @@ func (n *Node) leadOn() {
 		return
 	}
 	n.raiseVersion()
-	n.promoteLearners()
+	caughtUp := n.caughtUpIndex()
+	n.promoteLearners(caughtUp)
 	n.recordMoves()
-	n.stepAside()
+	n.stepAside(caughtUp)
+}
+
+// caughtUpIndex returns what a member that has caught up has applied: everything that was committed at
+// the end of the previous exchange. It is 0 if that is not known.
+func (n *Node) caughtUpIndex() uint64 {
+	before := n.committedBefore
+	n.committedBefore = n.commitIndex()
+	if last, err := n.lastCommand(before); err == nil {
+		return last
+	}
+	return before
 }
 
 // foundCluster gives a new cluster its identity. The leader proposes it only
@@ -99,24 +111,18 @@ func (n *Node) proposeOwn(ctx context.Context, what string, item command.Item) {
 	n.exchange.now()
 }
 
-// promoteLearners gives a vote to learners that have caught up: they have
-// applied everything that was committed at the end of the previous exchange.
-// Such a learner is up, so it never costs the quorum.
-func (n *Node) promoteLearners() {
+// promoteLearners gives a vote to learners that have caught up. Such a learner
+// is up, so it never costs the quorum.
+func (n *Node) promoteLearners(caughtUp uint64) {
 	select {
 	case n.changing <- struct{}{}:
 		defer func() { <-n.changing }()
 	default: // an operator may be removing the learner
 		return
 	}
-	before := n.committedBefore
-	n.committedBefore = n.commitIndex()
-	if last, err := n.lastCommand(before); err == nil {
-		before = last
-	}
 	for _, s := range n.members() {
 		p := n.exchange.peer(string(s.ID))
-		if s.Suffrage == voter || !p.up || p.report.Replica || !p.report.Admitted || p.report.Full || p.report.Damage != "" || before == 0 || p.report.Applied < before {
+		if s.Suffrage == voter || !p.up || p.report.Replica || !p.report.canLead() || caughtUp == 0 || p.report.Applied < caughtUp {
 			continue
 		}
 		// A voter counts for the leader's lease at once. So it must not be about to
@@ -135,19 +141,34 @@ func (n *Node) promoteLearners() {
 }
 
 // stepAside transfers leadership if another member can lead and this one should
-// not: its disk is full, its clock is wrong, or its data is damaged.
-func (n *Node) stepAside() {
+// not: its disk is full, its clock is wrong, its data is damaged, or it lacks the bucket.
+func (n *Node) stepAside(caughtUp uint64) {
 	ahead, off := n.clockOff()
 	full, damage := n.space.full.Load(), n.damaged()
-	if !off && !full && damage == "" || n.successor() == "" {
+	isUnfit, rank := off || full || damage != "", n.o.Reluctance(n.backupReport())
+	if !isUnfit && rank == 0 {
+		return
+	}
+	to := n.successor()
+	if to == "" || !isUnfit && !n.takesOverBackup(to, rank, caughtUp) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
 	defer cancel()
-	n.log.Warn("transferring leadership", "disk_full", full, "clock_ahead", ahead, "damage", damage)
+	n.log.Warn("transferring leadership", "disk_full", full, "clock_ahead", ahead, "damage", damage, "lacks_bucket", !isUnfit)
 	if err := n.Transfer(ctx, ""); err != nil {
 		n.log.Warn("cannot transfer leadership", "error", err)
 	}
+}
+
+// takesOverBackup reports whether a voter has a lower rank, and could lead at once and keep leading.
+// Appends wait during a transfer, so a leader that works does not try one that may fail.
+func (n *Node) takesOverBackup(id string, ownRank int, caughtUp uint64) bool {
+	r := n.exchange.peer(id).report
+	if r.SteppedDown || r.Applied < caughtUp || r.Ahead != nil && n.clock.isOff(*r.Ahead) {
+		return false
+	}
+	return n.o.Reluctance(r.Backup) < ownRank && n.transport.follows(raft.ServerID(id), n.raft.CurrentTerm(), n.o.Timing.Heartbeat/4)
 }
 
 // configurationWait is how long a change of the members waits until an earlier

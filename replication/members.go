@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -102,7 +103,8 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 	if id == n.o.ID {
 		return nil
 	}
-	if id == "" {
+	isNamed := id != ""
+	if !isNamed {
 		if _, needed := n.quorum(); needed == 0 {
 			return firn.Errorf(firn.ErrInvalid, "cannot transfer leadership: node %s is the only voter of the cluster", n.o.ID)
 		}
@@ -117,6 +119,9 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 	if s.Suffrage != voter {
 		return firn.Errorf(firn.ErrInvalid, "node %s is not a voter and cannot become the leader; promote it first", id)
 	}
+	if p := n.exchange.peer(id); isNamed && p.up && n.o.Reluctance(p.report.Backup) > n.o.Reluctance(n.backupReport()) {
+		return firn.Errorf(firn.ErrInvalid, "node %s lacks the cluster's --bucket, and does not lead while another node can; restart it with the same bucket flags as the leader", id)
+	}
 	if err := await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address)); err != nil {
 		return firn.Errorf(firn.ErrUnavailable, "leadership was not transferred to node %s: %v; try again", id, err)
 	}
@@ -125,16 +130,20 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 
 // successor returns the voter that had applied most when it last answered, or
 // "" if no other voter can lead. The library's own choice could be a voter that
-// is down. One that had to step down lately is the last choice.
+// is down. One that had to step down lately comes after the others, and one that
+// lacks the bucket comes last.
 func (n *Node) successor() (id string) {
-	furthest := uint64(0)
+	furthest, lowest := uint64(0), math.MaxInt
 	for _, s := range n.members() {
 		p := n.exchange.peer(string(s.ID))
+		if s.Suffrage != voter || string(s.ID) == n.o.ID || !p.up || !p.report.canLead() {
+			continue
+		}
 		if p.report.SteppedDown {
 			p.report.Applied = 0
 		}
-		if s.Suffrage == voter && string(s.ID) != n.o.ID && p.up && !p.report.Full && p.report.Damage == "" && p.report.Admitted && (id == "" || p.report.Applied > furthest) {
-			id, furthest = string(s.ID), p.report.Applied
+		if rank := n.o.Reluctance(p.report.Backup); rank < lowest || rank == lowest && p.report.Applied > furthest {
+			id, furthest, lowest = string(s.ID), p.report.Applied, rank
 		}
 	}
 	return id

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"time"
@@ -26,6 +27,10 @@ type Options struct {
 	// that do not answer; see Node.Hint. A node with an empty log and no Bootstrap
 	// waits until it is added to a cluster.
 	Bootstrap []Server
+
+	// NoFounding, unless it is nil, says why the nodes of Bootstrap must not found a cluster. This node
+	// can still be a member of one that exists. It stops once a majority turns out to be new too.
+	NoFounding error
 
 	// Self is what this node reports about itself to the others.
 	Self Self
@@ -66,6 +71,13 @@ type Options struct {
 	AnswerOffer func(offer []byte, damaged bool) ([]byte, error)
 
 	Backup Backup // nil: there is none
+
+	// Reluctance ranks a member by its [Backup.Report]. A leader hands its leadership to a voter of a
+	// lower rank. Default: all are equal.
+	Reluctance func(backupReport json.RawMessage) int
+
+	// Refuses is asked before each item is proposed, and must not block. Default: it refuses none.
+	Refuses func(item []byte) error
 
 	Timing Timing
 	Limits Limits
@@ -205,6 +217,12 @@ func (o *Options) setDefaults() error {
 	}
 	if o.BeforeWrite == nil {
 		o.BeforeWrite = func() {}
+	}
+	if o.Reluctance == nil {
+		o.Reluctance = func(json.RawMessage) int { return 0 }
+	}
+	if o.Refuses == nil {
+		o.Refuses = func([]byte) error { return nil }
 	}
 	if o.Now == nil {
 		o.Now = time.Now

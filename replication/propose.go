@@ -90,6 +90,9 @@ func (n *Node) mayPropose(item []byte) error {
 	if err := n.vet.checkSuperseded(); err != nil {
 		return err
 	}
+	if err := n.o.Refuses(item); err != nil {
+		return err
+	}
 	if err := n.space.refusesItem(item); err != nil {
 		return err
 	}

@@ -64,6 +64,8 @@ type report struct {
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node
 }
 
+func (r *report) canLead() bool { return r.Admitted && !r.Full && r.Damage == "" }
+
 // copying is a copy of the store that is on its way to a member: an image.
 type copying struct {
 	To      string `json:"to"`

@@ -53,7 +53,7 @@ func (v *vetter) view() *trust.View {
 		HasCluster: !v.identity.claimed().Cluster.IsZero(), Term: n.raft.CurrentTerm(),
 		Members: membersOf(n.members()), Listed: n.memberList(), Leader: string(leader),
 		LastIndex: n.raft.LastIndex(), Committed: v.noteCommitted(),
-		Disks: v.admission.records(), Incidents: v.incidents.all(), Shown: v.shown.all(),
+		Disks: v.admission.records(), Incidents: v.incidents.all(), Shown: v.shown.all(), NoFounding: n.o.NoFounding,
 		Rounds: n.exchange.rounds.Load(), Peers: n.exchange.answers(),
 		Now: time.Now(), AnswerWithin: n.exchangeTimeout(), Recent: v.recent(),
 	}

@@ -53,6 +53,10 @@ func (v *vetter) checkElection(request any, isOwn bool) error {
 // watchFounding follows each round of questions while this node has no cluster.
 func (v *vetter) watchFounding() {
 	view, refusal := v.view(), ""
+	if err := view.MustNotFound(); err != nil {
+		v.n.fatal(err)
+		return
+	}
 	if view.FoundsWithoutSome() {
 		time.AfterFunc(v.n.o.Timing.Heartbeat/3, v.n.exchange.now)
 	}

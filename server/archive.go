@@ -36,10 +36,11 @@ func (a *Archive) check() (faults []error) {
 
 // archiveObjects returns what the engine reads archived layers from; nil if there is no bucket.
 func (n *Node) archiveObjects() engine.Objects {
-	if n.env.Bucket == nil {
+	b := n.bucketInUse().Bucket
+	if b == nil {
 		return nil
 	}
-	return objects{n.env.Bucket, n.ctx}
+	return objects{b, n.ctx}
 }
 
 // objects ends its requests when the node begins to stop. The node waits for its calls and tasks

@@ -82,7 +82,7 @@ func (n *Node) archiveFigures(r *replica, sealed uint64) *metrics.Archive {
 // archiveWarnings names no object, because callers without rights see warnings too.
 func (n *Node) archiveWarnings(r *replica) (all []string) {
 	a := r.engine.Archive()
-	if n.env.Bucket == nil && max(a.Layers, a.Dropped) > 0 {
+	if n.bucketInUse().Bucket == nil && max(a.Layers, a.Dropped) > 0 {
 		all = append(all, "old events are archived, and this node cannot read them; start it with the cluster's --bucket")
 	}
 	if a.Losses > 0 {

@@ -66,7 +66,8 @@ func (o *outgoing) addArchivedList(objects []command.Object) error {
 // archivedObject returns an object that a backup needs. The node reads it, so that the machine that
 // takes the backup needs no access to the bucket.
 func (n *Node) archivedObject(ctx context.Context, r *replica, m *wire.Backup) (size uint64, object io.ReadCloser, err error) {
-	if n.env.Bucket == nil {
+	b := n.bucketInUse().Bucket
+	if b == nil {
 		return 0, nil, firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the node has no bucket; start it with --bucket")
 	}
 	objects := r.engine.ArchivedObjects()
@@ -81,7 +82,7 @@ func (n *Node) archivedObject(ctx context.Context, r *replica, m *wire.Backup) (
 	} else if !slices.ContainsFunc(retired, func(o engine.RetiredObject) bool { return o.Name == m.Object }) {
 		return 0, nil, firn.Errorf(firn.ErrNotFound, "the archive has no object %.200q; if it was replaced during the backup, take that again", m.Object)
 	}
-	if object, err = n.env.Bucket.Get(ctx, m.Object); err != nil {
+	if object, err = b.Get(ctx, m.Object); err != nil {
 		return 0, nil, err
 	}
 	return size, &pacedObject{object, sleep.Pace{Context: ctx, Rate: m.Rate}}, nil

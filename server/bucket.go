@@ -38,6 +38,10 @@ type Bucket struct {
 	ProviderKeeps time.Duration
 }
 
+func (b *Bucket) options() bucket.Options {
+	return bucket.Options{URL: b.URL, Endpoint: b.Endpoint, KeyFile: b.KeyFile}
+}
+
 func (b *Bucket) provider() continuous.Provider {
 	return continuous.Provider{Stated: b.ProviderKeeps != 0, Keeps: max(b.ProviderKeeps, 0)}
 }
@@ -67,20 +71,27 @@ func (n *Node) openBucket() (err error) {
 		return firn.Errorf(firn.ErrInvalid, "an upload interval of %v is out of range; set --bucket-every between %v and %v", c.Every, bucketEveryMin, bucketEveryMax)
 	case c.Keep < bucketKeepMin:
 		return firn.Errorf(firn.ErrInvalid, "a backup retention of %v is too short; --bucket-keep must be at least %v", c.Keep, bucketKeepMin)
-	case c.URL != "" && n.env.Bucket == nil:
-		n.env.Bucket, err = bucket.Open(bucket.Options{URL: c.URL, Endpoint: c.Endpoint, KeyFile: c.KeyFile})
 	}
+	n.opensBuckets = n.realDisk && n.env.Bucket == nil
+	if c.URL == "" || n.env.Bucket != nil {
+		return nil
+	}
+	if n.env.Bucket, err = bucket.Open(c.options()); err != nil || c.KeyFile == "" {
+		return err
+	}
+	c.KeyFile, err = filepath.Abs(c.KeyFile) // it is saved for later starts
 	return err
 }
 
 // newBacker returns the replica's part in the continuous backup; nil if it has none.
 func (n *Node) newBacker(r *replica) *continuous.Backer {
-	if n.env.Bucket == nil || r.lost != nil {
+	c, b := &n.config, n.bucketInUse()
+	if b.Bucket == nil || r.lost != nil {
 		return nil
 	}
-	c := &n.config
 	o := continuous.Options{
-		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep, Provider: c.Bucket.provider(),
+		Bucket: b.Bucket, Endpoint: b.flags.Endpoint, Encrypted: b.flags.KeyFile != "", Every: b.flags.Every, Keep: b.flags.Keep, Provider: b.flags.provider(),
+		Flags: n.flaggedBucket().settings(), IsUnchecked: n.isFoundingUnchecked,
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks, CopiedAt: n.dir.copiedAt,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		BeforeArchive: n.service.SnapshotBeforeArchive, BlocksAppends: n.service.ConstraintsLackBucket,
@@ -91,6 +102,44 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 		o.TempDir = c.Dir
 	}
 	return continuous.New(o)
+}
+
+// bucketWait is how long a start waits for each answer of the bucket. One that is unreachable stops no node.
+const bucketWait = 2 * time.Second
+
+// startBacker precedes the replica's first call.
+func (n *Node) startBacker(r *replica) {
+	if history := n.identity().History; !history.IsZero() {
+		ctx, cancel := context.WithTimeout(n.ctx, bucketWait)
+		defer cancel()
+		_ = r.backer.LookForReplacement(ctx, history) // the backer asks again, and reports the error
+	}
+	r.backer.Start(r.backedUp())
+}
+
+// checkBucketUnused returns an error if a new cluster must not be founded, because the bucket has the
+// backups of an earlier one.
+func (n *Node) checkBucketUnused() error {
+	if n.env.Bucket == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, bucketWait)
+	defer cancel()
+	earlier, err := continuous.ClusterIn(ctx, n.env.Bucket)
+	if n.isFoundingUnchecked = err != nil; earlier.IsZero() {
+		return nil
+	}
+	return firn.Errorf(firn.ErrInvalid, "node %s starts no new cluster, because its directory %s has no data, and its --bucket has the backups of cluster %v. "+
+		"Mount the node's volume, or --join that cluster if it still runs. If it is lost, run firn restore into an empty directory. A new cluster needs its own prefix",
+		n.config.ID, n.config.Dir, earlier)
+}
+
+// refusesItem lets only the entries pass that end a refusal; see [continuous.Gate].
+func (r *replica) refusesItem(item []byte) error {
+	if len(item) > 0 && command.Kind(item[0]) == command.KindSetBucketRecord {
+		return nil
+	}
+	return r.gate.Check()
 }
 
 // backupHooks returns the backer for replication, which must not get a nil pointer in its interface.
@@ -153,7 +202,7 @@ func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 	warnings := n.bucketSettingsWarnings(r)
 	if r.backer != nil {
 		status = new(r.backer.Status())
-		advice := slices.DeleteFunc(append(warnings, status.Objection, status.Expiry, status.Advice), func(s string) bool { return s == "" })
+		advice := slices.DeleteFunc(append(warnings, status.Objection, status.Advice), func(s string) bool { return s == "" })
 		status.Advice = strings.Join(advice, "; ")
 	} else if len(warnings) > 0 {
 		s, _ := continuous.Remembered(r.engine) // its error is among the warnings

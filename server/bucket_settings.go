@@ -11,23 +11,17 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-func (n *Node) bucketFlags() continuous.Settings {
-	if n.env.Bucket == nil {
-		return continuous.Settings{}
-	}
-	return continuous.Settings{URL: n.env.Bucket.String(), Encrypted: n.config.Bucket.KeyFile != "", Keep: n.config.Bucket.Keep, Provider: n.config.Bucket.provider()}
-}
-
 func (n *Node) bucketSettingsWarnings(r *replica) []string {
-	return continuous.SettingsWarnings(r.engine, n.bucketFlags(), r.backedUp().Members())
+	return continuous.SettingsWarnings(r.engine, n.flaggedBucket().settings(), r.backedUp().Members())
 }
 
-// bucketSettingsTask logs each new warning about flags for the bucket.
+// bucketSettingsTask also logs each new warning about flags for the bucket.
 func (n *Node) bucketSettingsTask() task.Task {
 	const every = time.Second
 	var logged []string
-	// Node task: Logs when a node's bucket flags differ from the cluster's settings.
-	return task.Task{Name: "bucket-settings", Step: func(context.Context) (task.Next, error) {
+	// Node task: Saves the node's bucket flags, and logs when they differ from the cluster's settings.
+	// If it fails: The node does not continue the backup if it is started without them.
+	return task.Task{Name: "bucket-settings", Warning: "the flags for the bucket could not be saved", Step: func(context.Context) (task.Next, error) {
 		r, err := n.current()
 		if err != nil {
 			return task.Skip(every), nil
@@ -39,7 +33,7 @@ func (n *Node) bucketSettingsTask() task.Task {
 			}
 		}
 		logged = warnings
-		return task.After(every), nil
+		return task.After(every), n.followBucketSettings(r)
 	}}
 }
 
@@ -74,7 +68,7 @@ func (n *Node) decideBucket(ctx context.Context, m *wire.BucketDecision) ([]stri
 		return r.backer.Confirm(ctx, m.DryRun)
 	}
 	if m.Is == wire.KindConfirmBucket {
-		return continuous.Confirm(ctx, r.engine, r.backedUp(), n.bucketFlags(), n.env.Now(), m.DryRun)
+		return continuous.Confirm(ctx, r.engine, r.backedUp(), n.flaggedBucket().settings(), n.env.Now(), m.DryRun)
 	}
 	if r.backer == nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "there is nothing to claim, because the leader %s has no --bucket; restart it with one", n.config.ID)

@@ -3,8 +3,10 @@ package server
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/wire"
@@ -82,5 +84,22 @@ func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (_ *wire
 func (h host) UploadErasures(ctx context.Context) {
 	if r, err := h.current(); err == nil && r.backer != nil {
 		r.backer.AwaitErasures(ctx)
+		r.backer.RefreshOthers(ctx)
+	}
+}
+
+// NameOtherHistories replaces those that an erasure has recorded with those that the bucket has at
+// present; see [service.Node].
+func (h host) NameOtherHistories(e *firn.Erasure) {
+	r, err := h.current()
+	if err != nil || r.backer == nil {
+		return
+	}
+	var purged time.Time
+	if e.Purged() && len(e.Nodes) > 0 {
+		purged = slices.MaxFunc(e.Nodes, func(a, b firn.ErasureNode) int { return a.Purged.Compare(b.Purged) }).Purged
+	}
+	if keeping, isKnown := r.backer.HistoriesKeeping(purged); isKnown {
+		e.OtherHistories = keeping
 	}
 }

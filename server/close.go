@@ -42,6 +42,7 @@ func (n *Node) Close() error {
 	var errs []error
 	n.stopStep("the store to flush and to finish its compactions", func() {
 		if r := n.use(nil); r != nil {
+			_ = n.followBucketSettings(r) // its task may not have had its turn
 			errs = append(errs, r.close())
 		}
 	})

@@ -27,6 +27,7 @@ import (
 //	views/      the rows of views, which are derived from the events (package views)
 //	last-backup when the node has last sent a whole backup
 //	location    where the directory was at the last start, which shows a copy (dir_copied.go)
+//	bucket      the flags with which the node has last backed up (bucket_earlier.go)
 //	damage      a description of known damage to the store, until it is repaired
 //	joining     empty; the node has not caught up yet, so it does not know the users (joining.go)
 //	recovering  empty; a recovery has begun, and must be finished before the node starts (recover.go)
@@ -47,6 +48,7 @@ const (
 
 	lastBackupFile = "last-backup"
 	locationFile   = "location"
+	bucketFile     = "bucket"
 	recoveringFile = "recovering"
 
 	draftSuffix = diskfs.DraftSuffix

@@ -14,7 +14,7 @@ import (
 
 // ownEntries are the entries of a data directory that Firn creates and later opens.
 var ownEntries = []string{
-	identityFile, identityCopy, restoredFile, lockFile, ballastFile, damageFile, joiningFile, recoveringFile, lastBackupFile, locationFile,
+	identityFile, identityCopy, restoredFile, lockFile, ballastFile, damageFile, joiningFile, recoveringFile, lastBackupFile, locationFile, bucketFile,
 	engineDir, raftDir, draftLogDir, newLogDir, outboxDir, viewsDir, uniqueDir,
 }
 

@@ -54,6 +54,11 @@ type Node struct {
 	knownIdentity    atomic.Pointer[peer.Identity] // nil: none yet
 	strangerWarnings atomic.Pointer[[]string]      // see strangersTask
 
+	opensBuckets        bool                         // they are not simulated; set by start
+	isFoundingUnchecked bool                         // see checkBucketUnused; only whoever opens a replica uses it
+	savedBucket         savedBucket                  // only the task bucket-settings and Close use it
+	earlierBucket       atomic.Pointer[openedBucket] // nil: the node uses that of its flags
+
 	notingBackup sync.Mutex // held while the time of a backup is saved
 
 	reloadingIssuers sync.Mutex             // held until the outcome of a reload is in issuersFailure

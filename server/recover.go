@@ -141,6 +141,9 @@ func (d *dataDir) beginRecovery() error {
 }
 
 func (d *dataDir) endRecovery() error {
+	if err := d.saveBucket(savedBucket{}); err != nil { // the new history may be a drill
+		return err
+	}
 	if err := d.lock.giveToOwner(); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -33,7 +34,8 @@ type replica struct {
 	images *machine // the engine, as replication sees it
 	raft   *replication.Node
 	backer *continuous.Backer // nil: there is no continuous backup
-	lost   error              // why an empty engine in memory replaces the node's own; nil: it does not
+	gate   *continuous.Gate
+	lost   error // why an empty engine in memory replaces the node's own; nil: it does not
 
 	joining *service.Joining // nil: it knew the users when it was opened
 
@@ -124,10 +126,15 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Engine: r.engine, fs: n.dir.fs, before: n.env.BeforeApply, found: func(err error) { n.damaged(r, err) },
 		engine: n.dir.sub(engineDir), outbox: n.dir.sub(outboxDir), sending: n.service.SendingImage,
 	}
+	var noFounding error
+	if last, err := r.log.LastIndex(); err == nil && last <= 1 && len(n.config.Bootstrap) > 1 { // entry 1 lists the first members
+		noFounding = n.checkBucketUnused()
+	}
 	r.backer = n.newBacker(r)
+	r.gate = &continuous.Gate{Engine: r.engine, Backer: r.backer, Members: func() []continuous.Member { return r.backedUp().Members() }}
 	r.raft, err = replication.Open(replication.Options{
 		ID: n.config.ID, Log: r.log, Port: n.peer, Machine: r.images,
-		Bootstrap: n.firstMembers(), Lost: lost,
+		Bootstrap: n.firstMembers(), NoFounding: noFounding, Lost: lost,
 		Self: replication.Self{
 			Client: n.config.Advertise.Client, Doors: n.advertisedDoors(), Version: Version(), Replica: n.dir.replica,
 			Warnings: firstWarnings(n.config.Warnings), Issuers: n.issuersDigest,
@@ -144,6 +151,8 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Purge:       func(through firn.Position) replication.Purging { return n.purge(r, through) },
 		AnswerOffer: r.images.answerOffer,
 		Backup:      r.backupHooks(),
+		Reluctance:  func(report json.RawMessage) int { return continuous.Reluctance(r.engine, report) },
+		Refuses:     r.refusesItem,
 		Timing:      replication.Timing{Heartbeat: n.config.Heartbeat, Stall: n.env.Stall},
 		Limits: replication.Limits{
 			SnapshotBytes: n.config.RaftLog.SnapshotBytes, TrailingBytes: n.config.RaftLog.TrailingBytes,
@@ -157,7 +166,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	}
 	r.raft.NoteBackup(n.dir.lastBackup())
 	if r.backer != nil {
-		r.backer.Start(r.backedUp())
+		n.startBacker(r)
 	}
 	return r, partNone, n.resumeRepair(r, received)
 }

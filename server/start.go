@@ -57,6 +57,7 @@ func start(c Config, s Surroundings) (*Node, error) {
 		n.openIssuers,
 		n.openDir,
 		n.noticeCopy,
+		n.openEarlierBucket,
 		n.openCertificates,
 		n.openPeerPort,
 		n.openData,
@@ -133,9 +134,11 @@ func (n *Node) openDir() (err error) {
 // claimDir marks an empty directory as this node's.
 func (n *Node) claimDir() error {
 	c := &n.config
-	if _, restored, err := n.dir.restored(); err != nil {
+	_, restored, err := n.dir.restored()
+	if err != nil {
 		return err
-	} else if restored && len(c.Bootstrap) != 1 {
+	}
+	if restored && len(c.Bootstrap) != 1 {
 		return firn.Errorf(firn.ErrInvalid, "the data directory %s holds a restored store, which must start as a one-node cluster: start it with --bootstrap %s=%s, and have other nodes --join it with empty directories",
 			c.Dir, c.ID, c.Advertise.Peer)
 	}
@@ -144,6 +147,11 @@ func (n *Node) claimDir() error {
 	}
 	if err := c.checkOwnEntry(); err != nil {
 		return err
+	}
+	if len(c.Bootstrap) == 1 && !restored { // one of several may be a member that starts late; see open
+		if err := n.checkBucketUnused(); err != nil {
+			return err
+		}
 	}
 	return n.dir.claim(c.ID, c.Replica)
 }

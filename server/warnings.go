@@ -47,6 +47,9 @@ func (h host) Warnings() (all []string) {
 	if folds := h.service.UnbuiltUnique(); folds > 0 {
 		all = append(all, fmt.Sprintf("the index of unique values is being built (%d): while this node leads, appends that claim a value are unavailable, and their categories' schedules wait", folds))
 	}
+	if err := r.gate.Check(); err != nil {
+		all = append(all, err.Error())
+	}
 	if r.backer != nil {
 		all = append(all, r.backer.Warnings()...)
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -28,6 +29,14 @@ type Options struct {
 	Every     time.Duration // between two uploads of the log
 	Keep      time.Duration // how far back a restore must reach
 	Provider  Provider
+
+	// Flags are those of the node. The fields above are its earlier ones while a change that would end
+	// the backups waits for its confirmation.
+	Flags Settings
+
+	// IsUnchecked says that this node has founded its cluster, or may do so, and could not ask the
+	// bucket for an earlier one.
+	IsUnchecked bool
 
 	// The leader archives a layer whose last event is older than ArchiveAfter, or while the local
 	// layers have more than ArchiveAbove bytes. With neither, the archive stays as large as it is.
@@ -102,6 +111,9 @@ type Backer struct {
 	// uploads outlast a lead, in case the node takes up the same term again. Only runLead uses this field.
 	uploads *uploads
 
+	others   atomic.Pointer[otherHistories] // as last listed; nil: never
+	replaced atomic.Pointer[replacement]    // as last listed
+
 	logged []string // the warnings that wait for a confirmation; only trackProgress uses it
 
 	mu         sync.Mutex // may be taken while a lead's mu is held, never the other way round
@@ -110,8 +122,7 @@ type Backer struct {
 	marks      []mark     // of the entries that are not uploaded
 	sampled    time.Time
 	hurryUntil time.Time
-	lead       *lead   // nil: this node does not lead
-	rivals     []rival // as last listed; replaced, never changed
+	lead       *lead // nil: this node does not lead
 }
 
 // mark is a state of the store at which an object of the log can end.
@@ -126,6 +137,7 @@ const marksMax = 4096
 func New(o Options) *Backer {
 	now := o.Now()
 	b := &Backer{env: &env{Options: o, started: now}, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b.replaced.Store(&replacement{})
 	b.turn = semaphore.NewWeighted(1)
 	b.responder = &responder{env: b.env, requests: b.requests}
 	return b
@@ -138,9 +150,9 @@ func (b *Backer) Start(r Replica) {
 	tasks := append(b.responder.tasks(),
 		// Replica task: Tracks which log entries are not yet in the bucket.
 		task.Task{Name: "backup-progress", Delay: b.tick(), Step: b.trackProgress},
-		// Replica task: Looks in the bucket for a history that was restored from this one, and for new events in any other.
-		// If it fails: The status does not warn of them.
-		task.Task{Name: "backup-histories", Step: b.watchRivals, Retry: sleep.Backoff{Min: b.claimsEvery(), Max: b.tailEvery()}, Warning: "the histories in the bucket cannot be listed"},
+		// Replica task: Lists the other histories in the bucket, and looks whether one has claimed it.
+		// If it fails: The status and erasures do not name them.
+		task.Task{Name: "backup-histories", Step: b.watchOthers, Retry: sleep.Backoff{Min: b.claimsEvery(), Max: b.tailEvery()}, Warning: "the histories in the bucket cannot be listed"},
 		// Replica task: Starts and stops the `term` tasks of the backup and the archive.
 		// If it fails: Those tasks do not run.
 		task.WhileLeading("backup-leadership", r, b.runTerm),

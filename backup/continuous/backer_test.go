@@ -20,7 +20,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -194,9 +196,12 @@ func TestOthersOnTheSamePrefixAreRefused(t *testing.T) {
 		first.stop(0)
 		objects := w.names("")
 
-		stranger := w.start(1)
-		stranger.append(1, "of another cluster")
-		stranger.awaitWarning("has an error")
+		stranger := first.configs[0]
+		stranger.Dir = t.TempDir()
+		_, err := server.StartIn(stranger, server.Surroundings{Bucket: w.bucket})
+		w.wantError(err, firn.ErrInvalid, "starts no new cluster", "firn restore")
+		_, err = restore.Run(t.Context(), restore.Source{Bucket: w.bucket}, restore.Options{To: stranger.Dir})
+		check(err)
 
 		w.setAway(true) // until the copy has as many entries as the original
 		first.configs[0].Dir, copied = copied, first.configs[0].Dir

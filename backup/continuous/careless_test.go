@@ -169,9 +169,6 @@ func (o *operator) repair() {
 	}
 	o.causes = nil
 	clear(o.deletedLayers)
-	if o.production.configs[0].Bucket != o.flags.Bucket { // a shorter retention has become the cluster's
-		o.restart(o.flags)
-	}
 }
 
 // diagnose returns the index of a cause that production's status names; -1 if it is healthy.
@@ -301,7 +298,13 @@ func (o *operator) appendStream(c *cluster) (events []modelEvent) {
 	return events
 }
 
-func (o *operator) work() { o.acknowledged = append(o.acknowledged, o.appendStream(o.production)...) }
+func (o *operator) work() {
+	if o.production.buckets[0] == nil {
+		o.production.wantRefusal("no node has --bucket")
+		return
+	}
+	o.acknowledged = append(o.acknowledged, o.appendStream(o.production)...)
+}
 
 // eraseOldest erases and purges production's oldest stream, which is the first to be archived.
 func (o *operator) eraseOldest(c *cluster, dropBackups bool) (stream string) {
@@ -442,9 +445,9 @@ func (o *operator) dropKeep() {
 	o.wait(day)
 	o.wait(carelessKeep - 2*day) // the default would let that base expire
 	o.dropFlag("--bucket-keep", func(c *server.Config) { c.Bucket.Keep = 0 })
-	o.wait(day - time.Hour)
+	o.wait(day + time.Hour)
 	if o.names(base) == nil {
-		o.t.Fatalf("a shorter retention has deleted %s within a day", base)
+		o.t.Fatalf("a shorter retention has deleted %s without a confirmation", base)
 	}
 }
 

@@ -43,14 +43,14 @@ func (b *Backer) Confirm(ctx context.Context, dry bool) (effects []string, _ err
 	// The operator means the bucket as it is at present. If it is unreachable, what was last seen counts.
 	limited, cancel := context.WithTimeout(ctx, uploadWait)
 	defer cancel()
-	_ = b.listRivals(limited)
+	_ = b.listOthers(limited)
 	if l := b.leading(); l != nil && l.hasBegun() && b.checkNoSetback() != nil {
 		_ = l.checkAlone(limited)
 	}
-	return confirm(ctx, b.Engine, b.replica, b.flags(), b.knownRivals(), b.Now(), dry)
+	return confirm(ctx, b.Engine, b.replica, b.Flags, b.knownRivals(), b.Now(), dry)
 }
 
-// Confirm makes the leader's flags the cluster's settings at once, accepts a location that was found
+// Confirm makes the leader's flags the cluster's settings, accepts a location that was found
 // empty or older, and returns the effects. With dry it changes nothing.
 func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settings, now time.Time, dry bool) (effects []string, _ error) {
 	return confirm(ctx, e, leader, flags, nil, now, dry)
@@ -68,9 +68,11 @@ func confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 	if err != nil {
 		return nil, err
 	}
-	expiryWaits := now.Before(r.ExpiryFrom) && flags.URL != ""
-	adoptsFlags := r.Settings != flags || expiryWaits
-	if adoptsFlags {
+	switch {
+	case !r.FoundedBeside.IsZero():
+		effects = []string{fmt.Sprintf("this cluster accepts changes without the events of cluster %v, and has no backup until it gets a prefix of its own", r.FoundedBeside)}
+		r.Unchecked, r.FoundedBeside = false, firn.ID{}
+	case r.Settings != flags:
 		if effects, err = r.adopt(flags, leader.Members(), now); err != nil {
 			return nil, err
 		}
@@ -84,7 +86,7 @@ func confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 		effects = append(effects, v.dismissal())
 	}
 	r.dismiss(rivals)
-	if isSettled := !adoptsFlags && len(effects) == 0; dry || isSettled {
+	if dry || len(effects) == 0 {
 		return effects, nil
 	}
 	return effects, r.save(ctx, e, leader, term)
@@ -101,10 +103,11 @@ func (r *bucketRecord) adopt(flags Settings, others []Member, now time.Time) (ef
 		effects = append(effects, fmt.Sprintf("the cluster keeps its backups in %s for %s", flags.URL, durationText(flags.Keep)))
 	}
 	effects = append(effects, r.Settings.effectsOf(flags, now)...)
-	if expiryWaits := now.Before(r.ExpiryFrom) && flags.URL != ""; expiryWaits && flags.Keep >= r.Settings.Keep {
-		effects = append(effects, expiryEffect(flags.Keep, now))
+	if flags.URL != r.Settings.URL && r.Replaced.ends(r) {
+		effects = append(effects, "this cluster accepts changes again, although another one has claimed its earlier bucket")
+		r.Replaced = replacement{}
 	}
-	r.Settings, r.Pending, r.ExpiryFrom = flags, nil, time.Time{}
+	r.Settings, r.ExpiryFrom = flags, time.Time{}
 	maps.DeleteFunc(r.Locations, func(url string, _ extent) bool { return url != flags.URL }) // the cluster has left these
 	return effects, nil
 }

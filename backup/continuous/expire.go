@@ -78,11 +78,6 @@ func (s *Store) removeBases(ctx context.Context, written time.Time, choose func(
 // expire keeps the newest base that is older than the retention, and all after it.
 func (m *maintainer) expire(ctx context.Context) error {
 	now, keep := m.Now(), m.keep()
-	from := m.expiryFrom()
-	m.announceExpiry(now, from, keep)
-	if now.Before(from) {
-		return nil
-	}
 	old := slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < keep })
 	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
 		return nil
@@ -136,25 +131,6 @@ func (m *maintainer) readBase(ctx context.Context, b Base) error {
 		}
 	}
 	return nil
-}
-
-// announceExpiry warns while a retention waits that looks shorter than the one before: it is below
-// a day, or would have removed a base well before the wait began.
-func (m *maintainer) announceExpiry(now, from time.Time, keep time.Duration) {
-	bases, warning := m.lead.knownBases(), ""
-	isOverdue := len(bases) > 1 && from.Sub(bases[1].Taken) > keep+settingsDelay+2*checkEvery
-	looksShorter := m.lead.hadBackups && (keep < settingsDelay || isOverdue)
-	if looksShorter && now.Before(from) {
-		warning = fmt.Sprintf("the cluster's previous backup retention is unknown, so the --bucket-keep of %s applies from %s, or with firn bucket confirm: then %s",
-			durationText(keep), timeText(from), expiryEffect(keep, from))
-	}
-	if warning == m.lead.backer.newestReport().Expiry {
-		return
-	}
-	m.lead.publish(func(r *report) { r.Expiry = warning })
-	if warning != "" {
-		m.Logger.Warn("old backups are about to expire", "reason", warning)
-	}
 }
 
 func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time.Time) error {

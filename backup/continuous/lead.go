@@ -28,8 +28,8 @@ type lead struct {
 	drops    chan chan error // asks it to drop all backups
 	ended    chan struct{}
 
-	hadBackups bool // the history had some when the term began; set by begin
-	endsMarked int  // only the shipper uses it
+	endsMarked int       // only the shipper uses it
+	aliveAt    time.Time // of the last sign of life; only watchOwnership uses it
 
 	// What the archiver tells the collector.
 	uploads       *uploads
@@ -86,7 +86,7 @@ func (l *lead) run(ctx context.Context) {
 		return
 	}
 	l.Tasks.Run(ctx, task.Term,
-		// Term task: Repeats the verification of `backup-open`, and records the bucket's settings.
+		// Term task: Repeats the verification of `backup-open`, records the bucket's settings, and leaves a sign of life.
 		// If it fails: Nothing is uploaded or deleted.
 		task.Task{Name: "backup-ownership", Step: l.watchOwnership(), Retry: l.retry(), Warning: warning, Report: func(err error) { l.setFailure(owning, err) }},
 		// Term task: Uploads new log entries and erasures. If it fails: The backup falls behind.
@@ -225,10 +225,18 @@ func (e *env) openHistory(ctx context.Context, check func(context.Context) error
 	return Create(ctx, e.Bucket, cluster, history)
 }
 
+// checkLocation precedes the leader's first write to the bucket.
+func (l *lead) checkLocation(ctx context.Context) error {
+	if err := l.checkFounding(ctx); err != nil {
+		return err
+	}
+	return l.location.checkMarker(ctx)
+}
+
 // begin proves that the history is this cluster's, and finds where its log ends.
 func (l *lead) begin(ctx context.Context) (err error) {
 	if l.owner.refused() == nil {
-		if l.owner.store, err = l.backer.openHistory(ctx, l.location.checkMarker); err != nil {
+		if l.owner.store, err = l.backer.openHistory(ctx, l.checkLocation); err != nil {
 			return err
 		}
 	}
@@ -236,7 +244,6 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	l.hadBackups = end > 0
 	if err := l.rememberSettings(ctx); err != nil {
 		return err
 	}
@@ -281,6 +288,9 @@ func (l *lead) watchOwnership() task.Step {
 			}
 		}
 		wasObjected = objection != nil
+		if err := l.signLife(ctx); err != nil {
+			return task.After(0), err
+		}
 		return task.After(min(l.claimsEvery(), time.Until(compareAt))), l.rememberSettings(ctx)
 	}
 }

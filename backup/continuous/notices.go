@@ -13,11 +13,7 @@ const deletingDir = "/deleting/"
 // deleteDelay is how long an archived object stays after nothing needs it. If this cluster runs on a
 // copy of a stopped cluster's disks, that one can start and object meanwhile.
 func (e *env) deleteDelay() time.Duration {
-	const longest = 24 * time.Hour
-	if e.Now().Before(e.expiryFrom()) {
-		return longest
-	}
-	return min(longest, e.keep())
+	return min(24*time.Hour, e.keep())
 }
 
 // notice says since when an archived object is unneeded. It is in the bucket, so that the delay

@@ -100,6 +100,9 @@ func (o *owner) check(ctx context.Context, t *tail) error {
 		if err != nil {
 			return err
 		}
+		if err := o.recordReplacement(ctx, w, &r); err != nil {
+			return err
+		}
 		id, _ := r.claimOf(o.term)
 		compared := t
 		if o.isWriter && !w.has(claimMarker, id) {

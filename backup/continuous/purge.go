@@ -3,7 +3,6 @@ package continuous
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -30,12 +29,11 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	done := Purged{URL: b.Bucket.String(), Until: b.Now().Add(b.expiresWithin())}
 	l := b.leading()
 	var err error = errNotLeading
-	if l != nil {
-		if !drop {
-			l.wantBase("of a purge")
-		}
-		done.Others = l.otherHistories(ctx)
+	if l != nil && !drop {
+		l.wantBase("of a purge")
 	}
+	b.RefreshOthers(ctx)
+	done.Others, _ = b.HistoriesKeeping(time.Time{})
 	if l != nil && drop {
 		if err = l.awaitDrop(ctx, alive); err == nil {
 			done.Until = time.Time{}
@@ -88,37 +86,11 @@ func (l *lead) refusesDeletions(ctx context.Context) bool {
 func (e *env) expiresWithin() time.Duration {
 	keep := e.keep()
 	within := min(baseEvery, keep) + keep + min(checkEvery, keep) // if the leader changes first, the base is the next daily one
-	if from, now := e.expiryFrom(), e.Now(); now.Before(from) {
-		within = max(within, from.Sub(now)+checkEvery)
-	}
 	retired, err := e.Engine.RetiredObjects()
 	if mayArchive := e.ArchiveAfter > 0 || e.ArchiveAbove > 0; mayArchive || err != nil || len(retired) > 0 {
 		within += e.deleteDelay()
 	}
 	return within
-}
-
-// otherHistories asks the bucket briefly. If that fails, it returns those that the leader has seen.
-func (l *lead) otherHistories(ctx context.Context) (ids []firn.ID) {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	cluster, own := l.Engine.Identity()
-	all, err := Histories(ctx, l.Bucket)
-	holds, holdsErr := holdsOn(ctx, l.Bucket, own) // a restored store that has not run has only that
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if err != nil && l.begun {
-		all = l.store.Others
-	}
-	if holdsErr != nil {
-		holds = l.backer.newestReport().Archive.Holds
-	}
-	for _, h := range all {
-		if h.Cluster == cluster && h.ID != own && !slices.Contains(holds, h.ID) {
-			ids = append(ids, h.ID)
-		}
-	}
-	return append(ids, holds...)
 }
 
 // uploadWait is how long a bucket may take for the last entries before it counts as away.

@@ -18,12 +18,16 @@ type bucketRecord struct {
 	Cluster firn.ID `json:"cluster"`
 	History firn.ID `json:"history"`
 
-	Settings Settings         `json:"settings,omitzero"`
-	Pending  *pendingSettings `json:"pending,omitempty"`
+	Settings Settings `json:"settings,omitzero"`
 
-	// ExpiryFrom is set if the first settings were adopted for backups that existed. Their earlier
-	// retention is not known and may have been longer, so none expires before this time.
+	// ExpiryFrom is written by Firn 0.6, for a day after it has adopted settings for backups that
+	// existed. Their earlier retention is not known, and may have been longer.
 	ExpiryFrom time.Time `json:"expiry_from,omitzero"`
+
+	// The reasons to refuse changes; see refusal.go.
+	Replaced      replacement `json:"replaced,omitzero"`
+	Unchecked     bool        `json:"unchecked,omitempty"`     // the cluster was founded while its bucket was unreachable
+	FoundedBeside firn.ID     `json:"founded_beside,omitzero"` // the cluster that it has then found there
 
 	Epoch  uint64  `json:"epoch,omitempty"`  // grows with each firn bucket claim
 	Claims []claim `json:"claims,omitempty"` // the oldest first
@@ -84,11 +88,7 @@ func readRecord(e *engine.Engine) (r bucketRecord, _ error) {
 		}
 	}
 	if r.Locations == nil && len(r.Claims) > 0 { // an earlier release has saved it, and has also written a marker before each claim
-		url := r.Settings.URL
-		if r.Pending != nil {
-			url = r.Pending.URL
-		}
-		r.setExtent(url, extent{})
+		r.setExtent(r.Settings.URL, extent{})
 	}
 	return r, nil
 }

@@ -9,12 +9,11 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/ancestry"
-	"github.com/firndb/firn/internal/task"
 )
 
 // rival is another history in the bucket that clients may be using in place of this one: a successor,
 // or any other that has taken appends since this one began. Nodes only warn of it, because a
-// drill looks the same as a restore that replaces production.
+// drill looks the same as a restore that replaces production, until that claims the bucket.
 type rival struct {
 	History  firn.ID       `json:"history"`
 	Position firn.Position `json:"position,omitempty"` // the last one of such another; 0: it is a successor
@@ -22,13 +21,9 @@ type rival struct {
 	at time.Time // when the successor began, or the other's last event was appended
 }
 
-// findRivals lists those of this store's history.
-func (e *env) findRivals(ctx context.Context) (found []rival, _ error) {
+// findRivals returns those of this store's history, among all in the bucket.
+func (e *env) findRivals(ctx context.Context, all []History) (found []rival, _ error) {
 	cluster, own := e.Engine.Identity()
-	all, err := Histories(ctx, e.Bucket)
-	if err != nil {
-		return nil, err
-	}
 	ownAt := slices.IndexFunc(all, func(h History) bool { return h.ID == own })
 	for _, h := range all {
 		switch {
@@ -53,10 +48,10 @@ func (e *env) findRivals(ctx context.Context) (found []rival, _ error) {
 func (v rival) warning() string {
 	if v.Position == 0 {
 		return fmt.Sprintf("this cluster may have been replaced: the history %v was restored or recovered from it, and has used its bucket since %s. "+
-			"If that is production, stop these nodes, because it does not get their appends. If it was a drill, run firn bucket confirm here", v.History, timeText(v.at))
+			"If that is production, run firn bucket claim there, which makes these nodes refuse changes. If it was a drill, run firn bucket confirm here", v.History, timeText(v.at))
 	}
 	return fmt.Sprintf("the history %v of this cluster has taken appends since this one began, up to %v. "+
-		"If this one is production, stop the other's nodes, and save those events with firn restore --copy --history %[1]v. Then, or if this is a drill, run firn bucket confirm here",
+		"If this one is production, run firn bucket claim here, and save those events with firn restore --copy --history %[1]v. Then, or if this is a drill, run firn bucket confirm here",
 		v.History, Point{v.Position, v.at})
 }
 
@@ -81,30 +76,4 @@ func (r *bucketRecord) dismiss(some []rival) {
 		r.Dismissed = append(slices.DeleteFunc(r.Dismissed, func(d rival) bool { return d.History == v.History }), v)
 	}
 	r.Dismissed = r.Dismissed[max(0, len(r.Dismissed)-max(kept, len(some))):]
-}
-
-// watchRivals runs on every node, so that one without a leader warns too.
-func (b *Backer) watchRivals(ctx context.Context) (task.Next, error) {
-	if _, history := b.Engine.Identity(); firn.ID(history).IsZero() {
-		return task.Skip(b.tick()), nil
-	}
-	return task.After(b.claimsEvery() * 3), b.listRivals(ctx)
-}
-
-// listRivals keeps the last result after an error.
-func (b *Backer) listRivals(ctx context.Context) error {
-	found, err := b.findRivals(ctx)
-	if err != nil {
-		return err
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.rivals = found
-	return nil
-}
-
-func (b *Backer) knownRivals() []rival {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.rivals
 }

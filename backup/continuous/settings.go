@@ -2,6 +2,7 @@ package continuous
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -18,19 +19,15 @@ type Settings struct {
 	Provider  Provider      `json:"provider,omitzero"`
 }
 
-// pendingSettings are a leader's flags that differ from the cluster's settings.
-type pendingSettings struct {
-	Settings
-	Since time.Time `json:"since"`
-}
-
-// settingsDelay is how long leaders must have other flags before these become the cluster's settings.
-const settingsDelay = 24 * time.Hour
-
 // Remembered returns a cluster's settings; zero if it has recorded none.
 func Remembered(e *engine.Engine) (Settings, error) {
 	r, err := readRecord(e)
 	return r.Settings, err
+}
+
+// ContinuedBy reports whether a node with some flags backs up to the place that the settings name.
+func (s Settings) ContinuedBy(flags Settings) bool {
+	return flags.URL == s.URL && (flags.Encrypted || !s.Encrypted)
 }
 
 // Differences describes a node's flags where they are not the cluster's settings; "" if they are. It
@@ -77,7 +74,9 @@ func durationText(d time.Duration) string {
 	return d.String()
 }
 
-func (e *env) flags() Settings {
+// inUse returns the settings with which this node backs up. They differ from its flags while a change
+// waits for its confirmation.
+func (e *env) inUse() Settings {
 	return Settings{URL: e.Bucket.String(), Encrypted: e.Encrypted, Keep: e.Keep, Provider: e.Provider}
 }
 
@@ -85,16 +84,6 @@ func (e *env) flags() Settings {
 func (e *env) keep() time.Duration {
 	s, _ := Remembered(e.Engine) // without the record no proof succeeds, and so nothing is deleted
 	return max(e.Keep, s.Keep)
-}
-
-// expiryFrom returns the time before which no backup expires. A cluster that remembers no retention
-// cannot tell whether the flag is shorter than it was, so that waits its day too.
-func (e *env) expiryFrom() time.Time {
-	r, err := readRecord(e.Engine)
-	if err != nil || r.Settings.URL == "" {
-		return e.started.Add(settingsDelay)
-	}
-	return r.ExpiryFrom
 }
 
 // checkFlags refuses flags that would do harm. It does not ask the bucket, which may have been emptied.
@@ -111,50 +100,57 @@ func (e *env) checkFlags() error {
 	return nil
 }
 
-// follow moves the settings towards a leader's flags, and reports whether the record has changed.
-func (r *bucketRecord) follow(flags Settings, now time.Time) bool {
-	before := *r
-	r.Settings.Keep = max(r.Settings.Keep, flags.Keep)
-	if r.Settings.URL == flags.URL && flags.Encrypted {
-		r.Settings.Encrypted = true
+// follow adopts those of a leader's settings that neither end nor shorten backups.
+func (s *Settings) follow(inUse Settings) {
+	if s.URL == "" {
+		*s = inUse
 	}
-	if r.Settings.URL == flags.URL {
-		r.Settings.Provider = r.Settings.Provider.longer(flags.Provider)
+	s.Keep = max(s.Keep, inUse.Keep)
+	if s.URL == inUse.URL {
+		s.Encrypted, s.Provider = s.Encrypted || inUse.Encrypted, s.Provider.longer(inUse.Provider)
 	}
-	isPending := r.Pending != nil && r.Pending.Settings == flags
-	switch {
-	case r.Settings.URL == "", r.Settings == flags, isPending && now.Sub(r.Pending.Since) >= settingsDelay:
-		r.Settings, r.Pending = flags, nil
-	case !isPending:
-		r.Pending = &pendingSettings{flags, now}
-	}
-	return r.Settings != before.Settings || r.Pending != before.Pending
 }
 
 // rememberSettings is called by a leader that has proved the history its own.
 func (l *lead) rememberSettings(ctx context.Context) error {
 	r, err := readRecord(l.Engine)
-	if err != nil {
+	if err != nil || !l.inUse().ContinuedBy(l.Flags) { // earlier flags must not undo a confirmation
 		return err
 	}
-	before := r.Settings
-	if before.URL == "" && l.hadBackups {
-		r.ExpiryFrom = l.Now().Add(settingsDelay)
-	}
-	if !r.follow(l.flags(), l.Now()) {
+	before, isKeepUnknown := r.Settings, r.Settings.URL == "" || l.Now().Before(r.ExpiryFrom)
+	r.Settings.follow(l.inUse())
+	if isKeepUnknown {
+		bases, err := l.owner.store.Bases(ctx)
+		if err != nil {
+			return err
+		}
+		r.Settings.Keep = max(r.Settings.Keep, keepShownBy(bases, l.Now()))
+	} else if r.Settings == before {
 		return nil
 	}
+	r.ExpiryFrom, r.Unchecked, r.FoundedBeside = time.Time{}, false, firn.ID{}
 	if err := r.save(ctx, l.Engine, l.replica, l.term); err != nil {
 		return err
 	}
-	if r.Settings != before {
-		l.Logger.Info("saved the cluster's bucket settings", "url", r.Settings.URL, "encrypted", r.Settings.Encrypted, "keep", durationText(r.Settings.Keep))
-	}
+	l.Logger.Info("saved the cluster's bucket settings", "url", r.Settings.URL, "encrypted", r.Settings.Encrypted, "keep", durationText(r.Settings.Keep))
 	return nil
 }
 
-// effectsOf says what follows if a cluster gets other settings at some time.
-func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
+// keepShownBy returns the retention, in whole days, under which no base would have expired yet. A
+// cluster that remembers none takes this as its own, so that a shorter flag needs a confirmation.
+func keepShownBy(bases []Base, now time.Time) time.Duration {
+	const day = 24 * time.Hour
+	switch len(bases) {
+	case 0:
+		return 0
+	case 1:
+		return day
+	}
+	return now.Sub(bases[1].Taken).Truncate(day) + day
+}
+
+// effectsOf says what follows if a cluster gets other settings.
+func (s Settings) effectsOf(next Settings, now time.Time) (all []string) {
 	switch {
 	case s.URL == "":
 		return nil
@@ -170,39 +166,41 @@ func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
 		all = append(all, fmt.Sprintf("the dates of new erasures assume %v", next.Provider))
 	}
 	if next.Keep < s.Keep {
-		all = append(all, expiryEffect(next.Keep, at))
+		all = append(all, fmt.Sprintf("the backups needed to restore to a time before %s are deleted", timeText(now.Add(-next.Keep))))
 	}
 	return all
 }
 
-func expiryEffect(keep time.Duration, at time.Time) string {
-	return fmt.Sprintf("the backups needed to restore to a time before %s are deleted", timeText(at.Add(-keep)))
-}
-
 // SettingsWarnings names the members whose flags are not the cluster's settings, beginning with this
-// node, and says what will follow. Everybody may see them.
+// node. Everybody may see them.
 func SettingsWarnings(e *engine.Engine, flags Settings, others []Member) (all []string) {
 	r, err := readRecord(e)
 	if err != nil {
 		return []string{err.Error()}
 	}
 	if differences := r.Settings.Differences(flags); differences != "" {
-		if flags.URL == "" {
-			differences += ", so nothing is backed up while it leads"
-		}
 		all = append(all, fmt.Sprintf("this node has %s; restart it with the cluster's flags, or give all nodes the new ones and run firn bucket confirm", differences))
 	}
 	if flags.URL == "" && r.Settings.URL != "" && len(r.Claims) == 0 {
-		all[0] += ". For a drill or staging, restore with --copy instead"
+		all[0] += ". Until then nothing is backed up. For a drill or staging, restore with --copy instead"
 	}
 	for _, m := range others {
 		if differences := r.Settings.Differences(m.report().Flags); m.Up && differences != "" {
 			all = append(all, fmt.Sprintf("the member %s has %s", m.ID, differences))
 		}
 	}
-	if p := r.Pending; p != nil && len(all) > 0 {
-		at := p.Since.Add(settingsDelay)
-		all = append(all, fmt.Sprintf("the leader's flags become the cluster's settings at %s, or with firn bucket confirm: then %s", timeText(at), strings.Join(r.Settings.effectsOf(p.Settings, at), ", and ")))
-	}
 	return all
+}
+
+// Reluctance ranks a node as a leader by its [Backer.Report], which is nil without a bucket. It is 0 if
+// its flags continue the cluster's backups, 1 if its earlier flags do, and 2 otherwise.
+func Reluctance(e *engine.Engine, of json.RawMessage) int {
+	s, _ := Remembered(e) // its error is among the warnings
+	switch r := (&Member{Report: of}).report(); {
+	case s.ContinuedBy(r.Flags) && s.URL != "", s.URL == "" && of != nil:
+		return 0
+	case s.URL != "" && s.ContinuedBy(r.InUse):
+		return 1
+	}
+	return 2
 }

@@ -21,57 +21,74 @@ func (c *cluster) restartWith(i int, change func(*server.Bucket)) {
 	c.run(i)
 }
 
-func TestShorterRetentionWaits(t *testing.T) {
-	t.Parallel()
-	for name, agree := range map[string]func(*cluster){
-		"for a day":          func(c *cluster) { c.pass(2 * time.Hour) },
-		"for a confirmation": func(c *cluster) { must(c.db.ConfirmBucket(c.t.Context(), false, nil)) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			inVirtualTime(t, func(t *testing.T) {
-				c := newWorld(t).start(1)
-				c.nextBase()
-				bases := c.names("/bases/")
-				c.restartWith(0, func(b *server.Bucket) { b.Keep = time.Minute })
-				c.awaitWarning("1 minute, although the cluster keeps backups for 3 days")
-				c.awaitWarning("are deleted")
-				must(c.db.ConfirmBucket(t.Context(), true, nil))
-				c.pass(23 * time.Hour)
-				c.restartWith(0, func(*server.Bucket) {})
-				c.backedUp()
-				time.Sleep(time.Second)
-				c.wantObjects(bases, "the day has not passed")
-				agree(c)
-				c.awaitDeleted(bases[0])
-				c.wantWhole()
-			})
-		})
+func TestShorterRetentionWaitsForItsConfirmation(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.nextBase()
+		bases := c.names("/bases/")
+		c.restartWith(0, func(b *server.Bucket) { b.Keep = time.Minute })
+		c.awaitWarning("1 minute, although the cluster keeps backups for 3 days")
+		if effects := must(c.db.ConfirmBucket(t.Context(), true, nil)).Effects; !strings.Contains(strings.Join(effects, "\n"), "are deleted") {
+			t.Errorf("the dry run says %q", effects)
+		}
+		c.pass(40 * time.Hour)
+		time.Sleep(time.Second)
+		c.restartWith(0, func(*server.Bucket) {})
+		c.backedUp()
+		time.Sleep(time.Second)
+		c.wantObjects(bases, "nobody has confirmed the change")
+		c.confirm()
+		c.awaitDeleted(bases[0])
+		c.wantWhole()
+	})
+}
+
+func withoutBucket(b *server.Bucket) { *b = server.Bucket{} }
+
+// wantRefusal checks that an append fails, with some words, and that reads continue.
+func (c *cluster) wantRefusal(words ...string) {
+	c.t.Helper()
+	_, err := c.db.Append(c.t.Context(), firn.To("refused-1", firn.Any, firn.Draft{Type: "T"}))
+	c.wantError(err, firn.ErrUnavailable, words...)
+	for e, err := range c.db.Read(c.t.Context(), firn.Query{All: true}) {
+		if check(err); e.Stream == "refused-1" {
+			c.t.Errorf("the refused event has position %d", e.Position)
+		}
 	}
 }
 
-func TestForgottenBucketIsReported(t *testing.T) {
+func TestANodeWithoutTheBucketLeadsLast(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		c, ctx := newWorld(t).start(3), t.Context()
 		c.rounds(1)
 		testenv.Await(t, "the claim", func() bool { return c.names("/claim.") != nil })
 		time.Sleep(time.Second)
-		c.restartWith(2, func(b *server.Bucket) { *b = server.Bucket{} })
+		c.restartWith(2, withoutBucket)
+		c.restartWith(1, withoutBucket)
 		for address, want := range map[string]string{"n1:7400": "the member n3 has no --bucket", "n3:7400": "this node has no --bucket"} {
 			testenv.Await(t, want, func() bool {
 				return strings.Contains(strings.Join(must(c.db.Status(ctx, address)).Warnings, "\n"), want)
 			})
 		}
-		testenv.AwaitSuccess(t, "n3 to lead", func() error { return c.db.Transfer(ctx, "n3") })
-		if e := c.erase(firn.EraseRequest{Stream: "s-1", Purge: true}); e.BackupsUntil.Before(c.now().Add(72 * time.Hour)) {
+		testenv.Await(t, "n1 to lead", func() bool { return c.leader() == "n1" })
+		time.Sleep(2 * time.Second) // for the members' reports
+		c.wantError(c.db.Transfer(ctx, "n3"), firn.ErrInvalid, "lacks the cluster's --bucket")
+
+		c.stop(0) // which must cause no outage
+		time.Sleep(2 * time.Second)
+		c.write("person-1", firn.Draft{Type: "T"})
+		if e := c.erase(firn.EraseRequest{Stream: "person-1", Purge: true}); e.BackupsUntil.Before(c.now().Add(72 * time.Hour)) {
 			t.Errorf("the erasure says that backups have the values until %v", e.BackupsUntil)
 		}
-		_, err := c.db.ConfirmBucket(ctx, false, nil)
-		c.wantError(err, firn.ErrConflict, "differ from the leader's")
-		for i := range 2 {
-			c.restartWith(i, func(b *server.Bucket) { *b = server.Bucket{} })
-		}
-		time.Sleep(3 * time.Second) // for the members' reports
-		must(c.db.ConfirmBucket(ctx, false, nil))
+		c.run(0)
+		testenv.Await(t, "n1 to lead again", func() bool { return c.leader() == "n1" })
+		c.wantRestored(end, "", c.backedUp().position)
+
+		c.restartWith(0, withoutBucket) // on a simulated disk, a node saves no flags
+		time.Sleep(3 * time.Second)
+		c.wantRefusal("no node has --bucket", "firn bucket confirm")
+		c.confirm()
+		c.append(1, "without backups")
 		testenv.Await(t, "the warnings to end", func() bool { return c.warnings() == "" })
 	})
 }
@@ -101,14 +118,14 @@ func TestShorterRetentionWaitsAtTheUpgrade(t *testing.T) {
 		c.forgetClaims()
 		c.configs[0].Bucket.Keep = time.Minute
 		c.run(0)
-		c.awaitWarning("--bucket-keep of 1 minute applies from")
+		c.awaitWarning("--bucket-keep of 1 minute, although")
 		if until := must(c.db.Purge(t.Context(), firn.ID{}, nil)).Bucket.Until; until.Before(c.now().Add(23 * time.Hour)) {
 			t.Errorf("a purge says that the backups expire at %v", until)
 		}
 		c.pass(23 * time.Hour)
 		c.backedUp()
 		time.Sleep(time.Second)
-		c.wantObjects(bases, "the day has not passed")
+		c.wantObjects(bases, "nobody has confirmed the change")
 		must(c.db.ConfirmBucket(t.Context(), false, nil))
 		c.awaitDeleted(bases[0])
 		c.wantWhole()

@@ -32,7 +32,6 @@ type Status struct {
 	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
 	Notice  string `json:"notice,omitempty"`  // shown if there is no advice. Nobody can change it, so it is no warning
-	Expiry  string `json:"expiry,omitempty"`  // what a retention that waits will delete; everybody may see it
 
 	// Claim is that of the leader, while it has proof that the history is its cluster's own.
 	Claim     firn.ID `json:"claim,omitzero"`
@@ -82,6 +81,7 @@ type report struct {
 	Requests requests `json:"requests,omitzero"`
 	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
 	Flags    Settings `json:"flags,omitzero"`   // of that node too
+	InUse    Settings `json:"in_use,omitzero"`  // by that node
 }
 
 // Report returns what this node tells the others.
@@ -90,7 +90,7 @@ func (b *Backer) Report() json.RawMessage {
 	r := b.report
 	r.Leads = b.lead != nil
 	b.mu.Unlock()
-	r.Answers, r.Flags = b.responder.answered(), b.flags()
+	r.Answers, r.Flags, r.InUse = b.responder.answered(), b.Flags, b.inUse()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
 }
@@ -216,9 +216,6 @@ func (b *Backer) Warnings() []string {
 	}
 	if s.Objection != "" {
 		all = append(all, s.Objection)
-	}
-	if s.Expiry != "" {
-		all = append(all, s.Expiry)
 	}
 	if s.Advice != "" {
 		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")

@@ -112,8 +112,7 @@ func openToWrite(ctx context.Context, b bucket.Bucket, own History) (*Store, err
 		return nil, err
 	}
 	if !owner.IsZero() && owner != own.Cluster {
-		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; use a separate prefix for each cluster. "+
-			"If this one should have those events, it was started on an empty directory: stop it, and mount its volume or use firn restore", b, owner, own.Cluster)
+		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; use a separate prefix for each cluster", b, owner, own.Cluster)
 	}
 	fault := (&Store{bucket: b}).errMissing(own.marker())
 	if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {
@@ -174,7 +173,9 @@ func (s *Store) Remove(ctx context.Context, h *Handover) error {
 	if err != nil {
 		return err
 	}
-	if err := s.removeAll(ctx, s.writersPrefix()); err != nil {
+	replaced := s.writersPrefix() + string(replacedMarker) // which stays, because the history's nodes may start again
+	err = s.removeWhile(ctx, s.writersPrefix(), func(o bucket.Object) (remove, more bool) { return !strings.HasPrefix(o.Name, replaced), true })
+	if err != nil {
 		return err
 	}
 	return s.bucket.Delete(ctx, s.begunName(), s.marker())

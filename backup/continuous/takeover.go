@@ -15,9 +15,10 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// Claim makes this cluster the owner of its history on a person's word, and deletes what another
-// cluster has written there. It returns the effects, once the bucket can restore this cluster.
-// With dry it changes nothing. It must be called on the leader, and can be repeated.
+// Claim makes this cluster the owner of its bucket on a person's word. It deletes what another cluster
+// has written to its history, and makes that one and all other histories refuse changes. It returns the
+// effects, once the bucket can restore this cluster. With dry it changes nothing. It must be called on
+// the leader, and can be repeated.
 func (b *Backer) Claim(ctx context.Context, dry bool) (effects []string, _ error) {
 	term, _, err := b.replica.Leadership()
 	if err != nil {
@@ -37,6 +38,9 @@ func (b *Backer) Claim(ctx context.Context, dry bool) (effects []string, _ error
 		return nil, err
 	}
 	b.Logger.Warn("this cluster was declared the owner of its history in the bucket", "effects", t.effects())
+	if err := t.replaceOthers(ctx); err != nil {
+		return nil, err
+	}
 	return t.effects(), b.awaitRestorable(ctx, term)
 }
 
@@ -175,7 +179,13 @@ func (t *takeover) isContested() bool {
 }
 
 func (t *takeover) effects() []string {
-	all := []string{fmt.Sprintf("this cluster owns the history %v in %s, and every other cluster with that history is refused", t.store.ID, t.Bucket)}
+	all := []string{fmt.Sprintf("this cluster owns the history %v in %s, and every other cluster with that history refuses changes", t.store.ID, t.Bucket)}
+	if t.record.Replaced.ends(&t.record) {
+		all = append(all, "this cluster accepts changes again")
+	}
+	for _, h := range t.store.relatives() {
+		all = append(all, fmt.Sprintf("the nodes of the history %v refuse changes; its backups stay", h.ID))
+	}
 	if len(t.markers.of(objectionMarker)) > 0 {
 		all = append(all, "nothing is kept for the cluster that was refused")
 	}
@@ -197,7 +207,8 @@ func (t *takeover) effects() []string {
 // run begins a new epoch with a conflict, which stops all writers until the end. So an interrupted
 // takeover leaves nothing that passes for proved.
 func (t *takeover) run(ctx context.Context) error {
-	stop := writerMarker{kind: conflictMarker, epoch: max(t.record.Epoch, t.markers.epoch()) + 1, index: t.fork, position: t.common.Position, id: firn.NewID()}
+	epoch := max(t.record.Epoch+1, t.markers.epoch()+1, t.record.Replaced.Epoch, t.markers.replacement().Epoch)
+	stop := writerMarker{kind: conflictMarker, epoch: epoch, index: t.fork, position: t.common.Position, id: firn.NewID()}
 	if t.isContested() {
 		if err := t.store.putWriter(ctx, stop); err != nil {
 			return err

@@ -19,6 +19,7 @@ const (
 	claimMarker     markerKind = "claim"     // it writes to the history
 	conflictMarker  markerKind = "conflict"  // another has written while it did, so all must stop
 	objectionMarker markerKind = "objection" // it is refused, and may be production all the same
+	replacedMarker  markerKind = "replaced"  // another history has claimed the bucket; see [replacement]
 )
 
 // writerMarker is an object whose name is all of its meaning, so that one listing reads them all.
@@ -136,6 +137,7 @@ func (s *Store) Dispute(ctx context.Context) (string, error) {
 // owner's. Whoever adds a single backup asks first, with the claim in the status of the cluster.
 func (s *Store) CheckClaim(ctx context.Context, claim firn.ID) error {
 	all, err := s.writers(ctx)
+	all = slices.DeleteFunc(all, func(m writerMarker) bool { return m.kind == replacedMarker })
 	isOwner := all.has(claimMarker, claim) && len(all.of(conflictMarker)) == 0
 	if err != nil || len(all) == 0 || isOwner {
 		return err

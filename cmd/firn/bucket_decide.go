@@ -22,14 +22,17 @@ func newBucketClaimCommand(c *console) *cobra.Command {
 	o := &bucketDecision{call: store.ClaimBucket, question: "Is this cluster production?"}
 	return o.complete(c, &cobra.Command{
 		Use:   "claim --yes",
-		Short: "Declare that this cluster is production, not a copy of its disks",
-		Long: `Declare that this cluster is production. Use this command when firn bucket status
-reports a second cluster with the same history, which was started from a copy of the
-disks.
+		Short: "Declare that this cluster is production, and stop the others that use its bucket",
+		Long: `Declare that this cluster is production. Every other cluster that uses the bucket refuses
+changes from then on, so never run this command on a drill.
 
-The other cluster is refused from then on, and everything that it has written to the
-history is deleted: its log, its base backups and its erasures. To keep its events, run
-firn restore --copy first.
+Use it after a restore or a recovery, so that the old nodes accept nothing if they start
+again. Their backups stay.
+
+Also use it when firn bucket status reports a second cluster with the same history,
+which was started from a copy of the disks. Everything that this other cluster has
+written to the history is deleted: its log, its base backups and its erasures. To keep
+its events, run firn restore --copy first.
 
 The command returns when the bucket has a new base backup. If it is interrupted, run it
 again.
@@ -46,11 +49,12 @@ func newBucketConfirmCommand(c *console) *cobra.Command {
 		Long: `Adopt the leader's --bucket, --bucket-key, --bucket-keep and --bucket-provider-keeps flags
 as the cluster's settings. Restart all nodes with the new flags first.
 
-A cluster remembers these settings, and warns if a node starts with different flags. A
-shorter --bucket-keep deletes nothing for a day unless you confirm it. If you remove
---bucket, the nodes warn until you confirm the change.
+A cluster remembers these settings. Until you confirm a change that ends or shortens its
+backups, it continues them as before.
 
-The command also ends two other warnings, and deletes nothing for them:
+The command also accepts these findings, and deletes nothing for them:
+  - The cluster was founded while its bucket was unreachable, and the bucket has another
+    cluster's backups.
   - The backup location was found empty, or in an older state. First mount the right
     share, or put the objects back if you can.
   - The bucket has a history that was restored from this cluster, as in a drill, or new

@@ -39,9 +39,7 @@ them. The command lists these erasures first. Use --skip-erasure to delete an er
 along with the history.
 
 You need --force in these cases:
-  - The history was written to in the last ten minutes. An idle cluster writes nothing
-    and does not trigger this check, so compare the id with the one that
-    firn bucket status shows for the running cluster.
+  - The history's cluster has run in the last ten minutes, even if it was idle.
   - The history has archived layers, because no node has a copy of them.
   - The history was written with the wrong key or without one. Also pass the
     --bucket-key of the history from which it was restored.
@@ -67,7 +65,7 @@ If the command is interrupted, run it again. See firn docs guides/restoring.`,
 	flags.AddBucketAccess(f, &o.history.Endpoint, &o.history.KeyFile)
 	addSkipErasureFlag(f, &o.skipErasures)
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
-	f.BoolVar(&o.force, "force", false, "delete the history even if it was written to in the last ten minutes, has archived layers or has the wrong key")
+	f.BoolVar(&o.force, "force", false, "delete the history even if its cluster has run in the last ten minutes, or it has archived layers or the wrong key")
 	return cmd
 }
 
@@ -95,7 +93,11 @@ func (o *bucketRemoveOptions) run(s *session) error {
 		if err != nil {
 			return err
 		}
-		if age := min(s.now().Sub(survey.Upload), s.now().Sub(store.Begun)); age < historyInUse {
+		alive, err := store.LastAlive(s.ctx)
+		if err != nil {
+			return err
+		}
+		if age := min(s.now().Sub(survey.Upload), s.now().Sub(store.Begun), s.now().Sub(alive)); age < historyInUse {
 			return firn.Errorf(firn.ErrConflict, "the history %v was written %v ago, so its cluster may still be running; stop the cluster and wait, or add --force", store.ID, max(0, age).Round(time.Second))
 		}
 	}

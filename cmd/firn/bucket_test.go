@@ -105,6 +105,13 @@ func TestBucket(t *testing.T) {
 	restored.want(0, "the bucket holds what was removed until about", "scavenge", "--purge")
 	restored.want(0, `"bucket_holds_until":null,"backups_dropped":true,"other_histories":["`+first, "scavenge", "--purge", "--drop-backups")
 
+	restored.want(0, "", "append", "person-1", "--type", "T")
+	restored.want(0, "also has the history "+first, "erase", "--stream", "person-1", "--yes")
+	restored.want(0, first+", which may hold the values of 1 erasure", "erase", "list")
+
+	restored.want(0, first+" refuse changes", "bucket", "claim", "--yes")
+	o.await("refuses changes", "status")
+
 	o.want(exitUsage, "--yes is required", "bucket", "delete", url, first)
 	o.want(exitConflict, "may still be running", "bucket", "delete", url, first, "--yes")
 	o.terminal = true

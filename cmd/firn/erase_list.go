@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,6 +27,7 @@ func newEraseListCommand(c *console) *cobra.Command {
   - what was erased
   - which nodes have confirmed that their files no longer contain the values
   - when the bucket's last backup that contains the values expires
+  - which other histories in the bucket keep the values, until firn bucket delete
   - the findings, which are signs that personal data remains
 
 A user with the erase:PREFIX permission sees only the erasures within that prefix.
@@ -43,7 +47,11 @@ See firn docs guides/erasing-data.`,
 func listErasures(s *session, c firn.Consistency) error {
 	s.patience.Rest()         // the client has its own timeout for each part of the list
 	var expired *firn.Erasure // the newest whose backups should be gone
+	keeping := map[firn.ID]uint64{}
 	for e, err := range s.db.Erasures(s.ctx, c) {
+		for _, history := range e.OtherHistories {
+			keeping[history]++
+		}
 		if !e.BackupsUntil.IsZero() && e.BackupsUntil.Before(s.now()) {
 			expired = &e
 		}
@@ -57,6 +65,9 @@ func listErasures(s *session, c firn.Consistency) error {
 		if err != nil {
 			return err
 		}
+	}
+	for _, history := range slices.SortedFunc(maps.Keys(keeping), func(a, b firn.ID) int { return bytes.Compare(a[:], b[:]) }) {
+		fmt.Fprintf(s.err, "the bucket also has the history %v, which may hold the values of %s; firn bucket delete removes it\n", history, plural(keeping[history], "erasure"))
 	}
 	if expired != nil {
 		s.warnIfStillBackedUp(expired)

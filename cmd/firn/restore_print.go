@@ -130,6 +130,9 @@ func (o *restoreOptions) noteNextSteps(s *session, p *restore.Plan, done *server
 		return
 	}
 	fmt.Fprintln(s.err, "it replaces the old cluster; for staging or a test beside that cluster, restore with --copy instead")
+	if serveFlags != "" {
+		fmt.Fprintln(s.err, "once it is production, firn bucket claim on it makes the old nodes refuse changes")
+	}
 	if done.Paused != nil {
 		s.notePausedSchedules(done.Paused)
 	}

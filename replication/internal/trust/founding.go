@@ -1,6 +1,7 @@
 package trust
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/firndb/firn"
@@ -34,7 +35,7 @@ func (v *View) MayStand() bool {
 			return false
 		}
 	}
-	return v.Rounds > 0
+	return v.Rounds > 0 && v.NoFounding == nil
 }
 
 // CheckVote returns an error if this node must not give its vote, because the candidate would
@@ -54,7 +55,28 @@ func (v *View) CheckVote() error {
 				v.ID, m.ID, shown.Address, shown.Cluster, shown.advice(m.ID))
 		}
 	}
-	return refusal
+	return cmp.Or(refusal, v.NoFounding)
+}
+
+// MustNotFound returns an error if a majority is new, and must not found a cluster. Waiting for the
+// other members cannot help then.
+func (v *View) MustNotFound() error {
+	if !v.IsNew() {
+		return nil
+	}
+	empty := 1
+	for _, m := range v.others() {
+		if !v.Shown[m.ID].Cluster.IsZero() {
+			return nil // CheckVote has the advice for that
+		}
+		if p := v.Peers[m.ID]; p.Up && p.Term <= 1 {
+			empty++
+		}
+	}
+	if empty <= len(v.Members)/2 {
+		return nil
+	}
+	return v.NoFounding
 }
 
 func (s Shown) advice(member string) string {

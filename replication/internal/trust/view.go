@@ -19,6 +19,8 @@ type View struct {
 	Incidents Incidents
 	Shown     map[string]Shown
 
+	NoFounding error // evidence of an earlier cluster that is not from a member; nil: there is none
+
 	Peers  map[string]Peer     // the answers of the last round of questions
 	Met    map[string]Standing // what the last report of each node has shown, in either direction
 	Rounds uint64              // of questions that have ended since the start

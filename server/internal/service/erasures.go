@@ -100,6 +100,7 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	members, _ := b.members()
 	e, err := b.eraser.Find(ctx, id, members)
 	e.Repeated = repeated
+	s.options.Node.NameOtherHistories(&e)
 	return e, err
 }
 
@@ -134,6 +135,7 @@ func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[fi
 			return
 		}
 		for _, e := range all {
+			s.options.Node.NameOtherHistories(&e)
 			if !yield(e, nil) {
 				return
 			}

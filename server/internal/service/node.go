@@ -33,6 +33,9 @@ type Node interface {
 	// UploadErasures waits a few seconds at most until the bucket, if there is one, has all erasures.
 	UploadErasures(ctx context.Context)
 
+	// NameOtherHistories sets the histories in the bucket that may keep an erasure's values.
+	NameOtherHistories(e *firn.Erasure)
+
 	// Raft returns the Raft node, which knows and changes the members.
 	Raft() (*replication.Node, error)
 
