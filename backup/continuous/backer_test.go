@@ -34,7 +34,7 @@ func (c *cluster) awaitWarning(text string) {
 // appendMuch appends more than the Raft log usually keeps, and than one object holds.
 func (c *cluster) appendMuch() firn.Appended { return c.append(12, strings.Repeat("x", 900_000)) }
 
-func TestAnIdleStoreSendsNothing(t *testing.T) {
+func TestAnIdleStoreSendsOnlySignsOfLife(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		c := newWorld(t).start(1)
 		c.rounds(1)
@@ -51,7 +51,7 @@ func TestAnIdleStoreSendsNothing(t *testing.T) {
 		})
 		time.Sleep(time.Second)
 		c.bucket.SetFault(func(call, name string) error {
-			if call == "put" || call == "delete" {
+			if isWrite := call == "put" || call == "delete"; isWrite && !strings.Contains(name, "/alive/") {
 				t.Errorf("an idle store calls %s for %s", call, name)
 			}
 			return nil

@@ -48,12 +48,12 @@ func withoutBucket(b *server.Bucket) { *b = server.Bucket{} }
 // wantRefusal checks that an append fails, with some words, and that reads continue.
 func (c *cluster) wantRefusal(words ...string) {
 	c.t.Helper()
-	_, err := c.db.Append(c.t.Context(), firn.To("refused-1", firn.Any, firn.Draft{Type: "T"}))
+	before, _, err := c.db.Head(c.t.Context(), firn.Consistency{})
+	check(err)
+	_, err = c.db.Append(c.t.Context(), firn.To("refused-1", firn.Any, firn.Draft{Type: "T"}))
 	c.wantError(err, firn.ErrUnavailable, words...)
-	for e, err := range c.db.Read(c.t.Context(), firn.Query{All: true}) {
-		if check(err); e.Stream == "refused-1" {
-			c.t.Errorf("the refused event has position %d", e.Position)
-		}
+	if after, _, err := c.db.Head(c.t.Context(), firn.Consistency{}); err != nil || after != before {
+		c.t.Errorf("the head was %d, and is %d: %v", before, after, err)
 	}
 }
 

@@ -1,10 +1,13 @@
 package trust
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/firndb/firn"
 )
+
+var errEarlier = errors.New("there is an earlier cluster")
 
 func TestFounding(t *testing.T) {
 	other, own := Shown{Cluster: firn.ID{7}, Address: "n2:1"}, Shown{Cluster: firn.ID{7}, RecordsDisk: true}
@@ -24,6 +27,8 @@ func TestFounding(t *testing.T) {
 		{"it starts late", func(v *View) { v.Shown["n2"] = own }, false, true, ""},
 		{"it starts late, beside a stray node", func(v *View) { v.Shown["n2"], v.Shown["n3"] = other, own }, false, true, ""},
 		{"it has voted for a leader that is gone", func(v *View) { v.Shown["n2"], v.Term = own, 2 }, true, true, ""},
+		{"its bucket has a cluster", func(v *View) { v.NoFounding = errEarlier }, false, false, "an earlier cluster"},
+		{"it starts late, and its bucket has its cluster", func(v *View) { v.Shown["n2"], v.NoFounding = own, errEarlier }, false, true, ""},
 		{"it has a cluster", func(v *View) { v.Shown["n2"], v.HasCluster = other, true }, true, true, ""},
 	} {
 		v := healthyView()
