@@ -62,9 +62,13 @@ func (v rival) dismissal() string {
 	return fmt.Sprintf("the events of the history %v up to position %d are not reported again", v.History, v.Position)
 }
 
-// undismissed returns those of some rivals of which no operator knows.
+// undismissed returns those of some rivals of which no operator knows. One that has replaced this
+// cluster is the reason of a refusal instead.
 func (r *bucketRecord) undismissed(all []rival) []rival {
 	return slices.DeleteFunc(slices.Clone(all), func(v rival) bool {
+		if r.Replaced.ends(r) && r.Replaced.By == v.History {
+			return true
+		}
 		return slices.ContainsFunc(r.Dismissed, func(d rival) bool { return d.History == v.History && d.Position >= v.Position })
 	})
 }
