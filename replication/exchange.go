@@ -141,6 +141,9 @@ func (n *Node) runExchange() {
 	if n.failure() != nil {
 		return
 	}
+	if w := n.lateHoldWarning(n.o.ID, n.o.Self.HoldVersion); w != "" {
+		n.log.Warn(w)
+	}
 	tick := time.NewTicker(n.o.Timing.Exchange)
 	defer tick.Stop()
 	for {
@@ -400,7 +403,7 @@ func (n *Node) report() report {
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
 		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.warnings(), Issuers: n.o.Self.issuers(), Access: n.o.Self.access(),
-		LastScrub: n.o.Self.lastScrub(),
+		LastScrub: n.o.Self.lastScrub(), HoldVersion: n.o.Self.HoldVersion,
 	}
 }
 

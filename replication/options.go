@@ -109,6 +109,10 @@ type Self struct {
 	Doors   map[string]string // further addresses by name; they are only passed on
 	Version string            // of the software, for display
 
+	// HoldVersion is the highest cluster version to which this node agrees; 0: any that it supports.
+	// It must not be below command.VersionMin.
+	HoldVersion uint64
+
 	// Warnings are passed on to the other members, for their status.
 	Warnings []string
 

@@ -34,6 +34,8 @@ type report struct {
 	Cluster uint64 `json:"cluster,omitempty"` // the current cluster version
 	Replica bool   `json:"replica,omitempty"`
 
+	HoldVersion uint64 `json:"hold_version,omitempty"` // see Self.HoldVersion
+
 	Doors map[string]string `json:"doors,omitempty"`
 
 	Chain uint64 `json:"chain"` // newest index at which it has its hash

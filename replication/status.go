@@ -38,6 +38,8 @@ type NodeStatus struct {
 	DiskFree uint64
 	Damage   string // describes the damage to its data; "": none is known
 
+	HoldVersion uint64 // see Self.HoldVersion
+
 	FailingTasks []task.Status // must not be changed
 	Warnings     []string      // see Self.Warnings; must not be changed
 	Issuers      string        // see Self.Issuers
@@ -106,6 +108,10 @@ func (n *Node) Status() Status {
 		}
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.Doors, r.Applied, r.Version, r.DiskFree, r.Damage
 		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access, ns.LastScrub = r.FailingTasks, r.Warnings, r.Issuers, r.Access, r.LastScrub
+		ns.HoldVersion = r.HoldVersion
+		if w := n.lateHoldWarning(ns.ID, ns.HoldVersion); w != "" {
+			s.Warnings = append(s.Warnings, w)
+		}
 		for id, c := range copies {
 			if id.to == ns.ID {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -17,6 +18,10 @@ import (
 //     must not hold the cluster there. Above it a member that is down holds the version, because it may
 //     return with the previous release.
 //
+// A member with a [Self.HoldVersion] counts as supporting nothing above it. So one such member holds the
+// whole cluster, whoever leads. A leader of the previous release does not know holds, but it cannot raise
+// the version above command.VersionMin either.
+//
 // A member whose release lacks command.VersionMin is refused, and counts as down. It stops once it hears
 // of a version that it does not support; see [Node.mustKnow].
 
@@ -32,9 +37,12 @@ func checkRelease(other *report, own *Options) error {
 		other.ID, other.Version, other.Knows, own.ID, command.VersionMin, errTooOld)
 }
 
+// offeredVersion returns the highest version to which a member agrees.
+func offeredVersion(knows, hold uint64) uint64 { return min(knows, cmp.Or(hold, knows)) }
+
 // allowedVersion returns the version to which a leader may raise its cluster, or 0.
 func (n *Node) allowedVersion(isNew bool) uint64 {
-	lowest, allAnswer := n.o.Machine.Knows(), true
+	lowest, allAnswer := offeredVersion(n.o.Machine.Knows(), n.o.Self.HoldVersion), true
 	_, needed := n.quorum()
 	for _, m := range n.others() {
 		p := n.exchange.peer(m.ID)
@@ -45,7 +53,7 @@ func (n *Node) allowedVersion(isNew bool) uint64 {
 		if m.Voter {
 			needed--
 		}
-		lowest = min(lowest, p.report.Knows)
+		lowest = min(lowest, offeredVersion(p.report.Knows, p.report.HoldVersion))
 	}
 	switch {
 	case needed > 0:
@@ -88,13 +96,29 @@ func (n *Node) CheckVersion() error {
 // versionTrouble says what ends a wait for command.VersionMin. It returns "" if the cluster has that
 // version, or none yet: then it is new, or this node has crashed before it recorded one.
 func (n *Node) versionTrouble() string {
-	reached := max(n.o.Machine.ClusterVersion(), n.vet.identity.known.Load().Version)
-	for _, m := range n.others() {
-		reached = max(reached, n.exchange.peer(m.ID).report.Cluster)
-	}
+	reached := n.reachedVersion()
 	if reached == 0 || reached >= command.VersionMin {
 		return ""
 	}
 	return fmt.Sprintf("node %s serves no data until the cluster version rises from %d to %d. Run this release on a majority of the voters, including the leader; if a majority is lost, see firn cluster recover",
 		n.o.ID, reached, command.VersionMin)
+}
+
+// reachedVersion returns the cluster's version, which this node may not have applied yet.
+func (n *Node) reachedVersion() uint64 {
+	reached := max(n.o.Machine.ClusterVersion(), n.vet.identity.known.Load().Version)
+	for _, m := range n.others() {
+		reached = max(reached, n.exchange.peer(m.ID).report.Cluster)
+	}
+	return reached
+}
+
+// lateHoldWarning returns "" unless the cluster has passed a member's hold. That member still serves,
+// because stopping it would bring no way back.
+func (n *Node) lateHoldWarning(id string, hold uint64) string {
+	if hold == 0 || hold >= n.reachedVersion() {
+		return ""
+	}
+	return fmt.Sprintf("node %s has --hold-version %d, but the cluster is already at version %d, so the previous release cannot run on it; remove the setting",
+		id, hold, n.reachedVersion())
 }

@@ -87,3 +87,57 @@ func TestClusterVersion(t *testing.T) {
 		c.write("without it", without(voters, old)...)
 	})
 }
+
+// TestHeldVersion has one member hold the version: the leader, a follower, one that is down, and the
+// only one. A hold that comes too late is reported by every member, and stops none.
+func TestHeldVersion(t *testing.T) {
+	t.Parallel()
+	for _, names := range [][]string{{"n1"}, {"n1", "n2", "n3"}} {
+		synctest.Test(t, func(t *testing.T) {
+			hold := func(o *replication.Options) { o.Self.HoldVersion = command.VersionMin }
+			c := newCluster(t, names...)
+			holder := c.seats["n1"]
+			restart := func(adjust func(*replication.Options)) {
+				holder.stop(false)
+				holder.adjust = adjust
+				holder.start(nil)
+			}
+			want := func(when string, version uint64, warnings int) {
+				t.Helper()
+				time.Sleep(5 * time.Second)
+				for _, s := range c.seats {
+					if !s.running() {
+						continue
+					}
+					n, m := s.now()
+					if got := n.Status().Warnings; m.ClusterVersion() != version || len(got) != warnings {
+						t.Errorf("%s, %s of %v has version %d and the warnings %q; want %d, and %d warnings", when, s.id, names, m.ClusterVersion(), got, version, warnings)
+					}
+				}
+			}
+
+			holder.adjust = hold
+			c.start().write("first")
+			want("in a new cluster", command.VersionMin, 0)
+			for _, name := range names {
+				if leader := c.leader(); leader.id != name {
+					n, _ := leader.now()
+					if err := n.Transfer(t.Context(), name); err != nil {
+						t.Fatal(err)
+					}
+				}
+				want("under the leader "+name, command.VersionMin, 0)
+			}
+			holder.stop(false)
+			want("with the holder down", command.VersionMin, 0)
+			holder.start(nil)
+			want("after its return", command.VersionMin, 0)
+
+			restart(func(*replication.Options) {})
+			want("without the hold", command.VersionNow, 0)
+			restart(hold)
+			want("with a late hold", command.VersionNow, 1)
+			c.write("last")
+		})
+	}
+}

@@ -77,6 +77,10 @@ type Config struct {
 	// ms.
 	Heartbeat time.Duration
 
+	// HoldVersion keeps the cluster version from rising above it, so that the previous release can
+	// run again; see docs/guides/upgrading.md. One member with it is enough. 0: no hold.
+	HoldVersion uint64
+
 	Bucket  Bucket  // the continuous backup; default: there is none
 	Archive Archive // which layers move to that bucket; default: none
 
@@ -215,6 +219,9 @@ func (c *Config) check() error {
 	}
 	if c.Heartbeat != 0 && (c.Heartbeat < heartbeatMin || c.Heartbeat > heartbeatMax) {
 		fault("a heartbeat of %v is out of range; use %v to %v", c.Heartbeat, heartbeatMin, heartbeatMax)
+	}
+	if err := checkHoldVersion(c.HoldVersion); err != nil {
+		faults = append(faults, err)
 	}
 	if c.Dir == "" {
 		fault("a data directory is required")

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -17,6 +18,8 @@ type EmbedOptions struct {
 	CacheBytes int64        // default 256 MiB
 	Logger     *slog.Logger // default: no logging
 	OnFatal    func(error)  // called when the store cannot continue, for example after a disk error; see also [Embedded.Failed]
+
+	HoldVersion uint64 // see [Config.HoldVersion]
 
 	fs vfs.FS // where the files are; set by tests
 }
@@ -46,13 +49,16 @@ const electionTimeout = 10 * time.Second
 //
 // Errors are those of [Start].
 func Embed(dir string, o EmbedOptions) (*Embedded, error) {
+	if err := checkHoldVersion(o.HoldVersion); err != nil {
+		return nil, err
+	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	c := Config{
 		ID: embeddedID, Dir: dir, Bootstrap: []Member{{embeddedID, embeddedID}},
 		Listen: Addresses{Peer: embeddedID}, Advertise: Addresses{Peer: embeddedID},
-		CacheBytes: o.CacheBytes, Logger: o.Logger, OnFatal: o.OnFatal,
+		CacheBytes: o.CacheBytes, Logger: o.Logger, OnFatal: o.OnFatal, HoldVersion: o.HoldVersion,
 	}
 	if c.CacheBytes == 0 {
 		c.CacheBytes = cacheBytesDefault
@@ -95,11 +101,10 @@ func (n *Node) applyProgress() uint64 {
 	return r.engine.Progress() + r.engine.DiskProgress()
 }
 
-// isNewest reports whether the cluster has the newest version that this node
-// supports.
+// isNewest reports whether the cluster has the newest version to which this node agrees.
 func (n *Node) isNewest() bool {
 	r, err := n.current()
-	return err == nil && r.engine.ClusterVersion() >= r.engine.Knows()
+	return err == nil && r.engine.ClusterVersion() >= cmp.Or(n.config.HoldVersion, r.engine.Knows())
 }
 
 // Scheduler returns the schedules of the store.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/storetest"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
@@ -55,6 +56,31 @@ func TestEmbeddedStoreRandom(t *testing.T) {
 			e = embed(t, dir)
 			return e
 		}))
+}
+
+func TestEmbeddedStoreHoldsItsVersion(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for _, hold := range []uint64{command.VersionMin - 1, command.VersionNow + 1} {
+		if _, err := Embed(dir, EmbedOptions{HoldVersion: hold}); !errors.Is(err, firn.ErrInvalid) {
+			t.Fatalf("a hold at %d: %v, want %v", hold, err, firn.ErrInvalid)
+		}
+	}
+	for _, step := range []struct{ hold, version uint64 }{
+		{command.VersionMin, command.VersionMin}, {command.VersionNow, command.VersionNow}, {command.VersionMin, command.VersionNow},
+	} {
+		e, err := Embed(dir, EmbedOptions{CacheBytes: 32 << 20, HoldVersion: step.hold})
+		if err != nil {
+			t.Fatal(err)
+		}
+		testenv.Await(t, fmt.Sprintf("version %d under a hold at %d", step.version, step.hold), func() bool {
+			s, err := host{e.node}.Status()
+			return err == nil && s.Version == step.version && s.Nodes[0].HoldVersion == step.hold
+		})
+		if err := e.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 func TestHandleLeavesOutErased(t *testing.T) {

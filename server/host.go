@@ -63,6 +63,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 			Address: n.Client, Peer: n.Peer, HTTP: n.Doors[web.DoorName],
 			Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage,
 			Copied: n.Copy.Sent, CopyBytes: n.Copy.Bytes, CopyGivenUp: n.Copy.GivenUp, MovedFrom: n.MovedFrom, LastScrub: n.LastScrub,
+			HoldVersion: n.HoldVersion,
 		})
 	}
 	return out, nil

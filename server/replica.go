@@ -130,7 +130,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Bootstrap: n.firstMembers(), Lost: lost,
 		Self: replication.Self{
 			Client: n.config.Advertise.Client, Doors: n.advertisedDoors(), Version: Version(), Replica: n.dir.replica,
-			Warnings: firstWarnings(n.config.Warnings), Issuers: n.issuersDigest,
+			Warnings: firstWarnings(n.config.Warnings), Issuers: n.issuersDigest, HoldVersion: n.config.HoldVersion,
 			MoreWarnings: func() []string { return slices.Concat(n.flagWarnings(), n.scrubWarnings(r)) },
 			LastScrub:    func() time.Time { return r.scrubs.get().Completed },
 			Access:       func() replication.Access { return n.accessReport(r, reportedWarningsMax) },

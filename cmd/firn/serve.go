@@ -129,6 +129,7 @@ See firn docs guides/operations and firn docs guides/configuration.`,
 	f.IntVar(&o.MaxConnections, "max-connections", 20_000, "maximum number of client connections")
 	f.Var(&o.diskReserve, "disk-reserve", "reject appends when free disk space falls below this size (default: the larger of 512MiB and 2 % of the disk)")
 	f.DurationVar(&o.Heartbeat, "heartbeat", heartbeatDefault, "time without contact from the leader after which a node starts an election; use the same value on all nodes, and raise it for slow disks or distant nodes")
+	f.Uint64Var(&o.HoldVersion, "hold-version", 0, "keep the cluster version from rising above this `number`, so that you can roll an upgrade back; one node with it holds the whole cluster (default: no hold)")
 	f.Var(&o.frame, "max-frame", "maximum size of a frame on a client connection (default 16MiB, the highest allowed value)")
 	f.Var(&o.event, "max-event", "maximum size of an event's data and metadata (default 4MiB, the highest allowed value)")
 	f.Var(&o.append, "max-append", "maximum total size of the records in one append (default 8MiB, the highest allowed value)")

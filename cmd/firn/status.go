@@ -102,6 +102,9 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	if id := firn.ID(status.Cluster); !id.IsZero() {
 		fmt.Fprintln(s.print.W, "cluster id:", id)
 	}
+	if holders := versionHolders(status); holders != "" {
+		fmt.Fprintln(s.print.W, s.print.Wrap(fmt.Sprintf("cluster version %d is held by %s; to finish the upgrade, restart each without --hold-version", status.Version, holders)))
+	}
 	if b := status.Bucket; b != nil {
 		spans := spanTexts(b)
 		fmt.Fprintf(s.print.W, "%s: lag %v, %s, %s\n", escape.Cell(strings.TrimSpace("bucket "+b.URL)), b.Lag.Round(time.Millisecond), spans[len(spans)-1], checkedText(b.Checked, s.now()))
@@ -124,6 +127,17 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	return nil
 }
 
+// versionHolders lists the nodes that keep the cluster at its version.
+func versionHolders(status *wire.ClusterStatus) string {
+	var ids []string
+	for _, n := range status.Nodes {
+		if n.HoldVersion > 0 && n.HoldVersion == status.Version {
+			ids = append(ids, escape.Cell(n.ID))
+		}
+	}
+	return strings.Join(ids, ", ")
+}
+
 func nodeFields(n *wire.NodeStatus) []output.Field {
 	fields := []output.Field{
 		output.Text("id", n.ID), output.Text("role", n.Role), output.Bool("up", n.Up),
@@ -141,6 +155,9 @@ func nodeFields(n *wire.NodeStatus) []output.Field {
 	}
 	if n.MovedFrom != "" {
 		fields = append(fields, output.Text("moved_from", n.MovedFrom))
+	}
+	if n.HoldVersion > 0 {
+		fields = append(fields, output.Number("hold_version", n.HoldVersion))
 	}
 	return fields
 }

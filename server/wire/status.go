@@ -13,7 +13,7 @@ import (
 //	 warnings array of str, bucket, last backup time, tasks array of task]
 //	node = [id str, role str, up bool, address str, peer str, http str, applied uint, lag uint, version str,
 //	        disk free uint, damage str, copied uint, copy bytes uint, copy given up str, moved from str,
-//	        last scrub time]
+//	        last scrub time, hold version uint]
 type ClusterStatus struct {
 	Leader  string // id of the leader; "": there is none
 	Term    uint64
@@ -57,6 +57,8 @@ type NodeStatus struct {
 	MovedFrom string // the peer address that it has left; "": none, or that was dismissed
 
 	LastScrub time.Time // when it last completed a check of all its data; zero: none is known
+
+	HoldVersion uint64 // it keeps the cluster version from rising above this; 0: it does not
 }
 
 func (*ClusterStatus) Kind() Kind { return KindStatusIs }
@@ -128,6 +130,10 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 			c.time(&n.LastScrub)
 			later--
 		}
+		if later > 0 {
+			c.uint(&n.HoldVersion)
+			later--
+		}
 	}
 	c.end(later)
 }
@@ -135,6 +141,8 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 // optional returns how many of the optional fields are written.
 func (n *NodeStatus) optional() int {
 	switch {
+	case n.HoldVersion > 0:
+		return 7
 	case !n.LastScrub.IsZero():
 		return 6
 	case n.MovedFrom != "":

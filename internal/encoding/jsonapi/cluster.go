@@ -49,6 +49,8 @@ type Node struct {
 	MovedFrom string `json:"moved_from,omitzero"` // The peer address that the node has left, until an operator dismisses the move
 
 	LastScrub time.Time `json:"last_scrub,omitzero"` // When the node last completed a scrub
+
+	HoldVersion uint64 `json:"hold_version,omitzero"` // The node keeps the cluster version from rising above this
 }
 
 // Stats answers GET /v1/stats.

@@ -17,5 +17,5 @@
 //
 // and is from then on the one that .ci/promises holds the sources against. What that
 // runs are the tests TestRelease… with the build tag "released", which stand beside
-// what they compare: commands, messages, and a cluster that is upgraded.
+// what they compare: commands, messages, and a cluster that is upgraded and rolled back.
 package promises

@@ -28,6 +28,7 @@ var keepName = flag.String("keep", "", "the release whose directory in testdata/
 // TestReleaseIsKept has the binary of a release fill a directory of testdata/released: where
 // none is named, one that is thrown away, so that the next release finds this whole.
 func TestReleaseIsKept(t *testing.T) {
+	t.Parallel()
 	kept := t.TempDir()
 	if *keepName != "" {
 		kept = filepath.Join(released, *keepName)
@@ -40,11 +41,19 @@ func TestReleaseIsKept(t *testing.T) {
 			}
 		})
 	}
-	program := filepath.Join(testenv.Released(t), "firn")
+	keep(t, kept, releasedProgram(t))
+}
+
+func releasedProgram(t *testing.T) string { return filepath.Join(testenv.Released(t), "firn") }
+
+// keep has a program fill a node that the release has created, and writes the files that the
+// package's comment lists.
+func keep(t *testing.T, kept, program string, flags ...string) {
 	kurrent, bucket := servertest.FreeAddress(t), plainDirs{t}.TempDir()
-	p := spawnWithSmallWindow(t, program)
+	p := spawnWithSmallWindow(t)
+	p.Use(program)
 	run := func(archive string, o client.Options) *client.Client {
-		p.Run(0, "--kurrentdb", kurrent, "--scavenge", "off", "--bucket", "file://"+bucket, "--bucket-every", "100ms", archive)
+		p.Run(0, append([]string{"--kurrentdb", kurrent, "--scavenge", "off", "--bucket", "file://" + bucket, "--bucket-every", "100ms", archive}, flags...)...)
 		p.AwaitServing(0)
 		return p.DialWith(o)
 	}
@@ -88,7 +97,7 @@ func TestReleaseIsKept(t *testing.T) {
 	p.Kill(0)
 	pack(t, p.Dir(0), filepath.Join(kept, "killed.tar.gz"))
 	pack(t, bucket, filepath.Join(kept, "killed-bucket.tar.gz"))
-	holdsEveryKind(t, servertest.Run(t, program, "", "dump", p.Dir(0)).Out)
+	holdsEveryKind(t, servertest.Run(t, releasedProgram(t), "", "dump", p.Dir(0)).Out)
 }
 
 // plainDirs is a test whose temporary directories are not named after it. A store records its own
@@ -105,15 +114,22 @@ func (t plainDirs) TempDir() string {
 	return dir
 }
 
-// spawnWithSmallWindow returns a stopped node of the release, with an empty store that archives all
-// but its last [retryWindow] events. No flag sets that, and the default would take millions of events.
-func spawnWithSmallWindow(t *testing.T, program string) *servertest.Processes {
+// spawnWithoutDir returns a stopped node of the release, whose directory the caller creates.
+func spawnWithoutDir(t *testing.T) *servertest.Processes {
 	t.Helper()
-	p := servertest.SpawnRelease(plainDirs{t}, program, 1)
+	p := servertest.SpawnRelease(plainDirs{t}, releasedProgram(t), 1)
 	p.Kill(0)
 	if err := os.RemoveAll(p.Dir(0)); err != nil {
 		t.Fatal(err)
 	}
+	return p
+}
+
+// spawnWithSmallWindow returns a stopped node of the release, with an empty store that archives all
+// but its last [retryWindow] events. No flag sets that, and the default would take millions of events.
+func spawnWithSmallWindow(t *testing.T) *servertest.Processes {
+	t.Helper()
+	p := spawnWithoutDir(t)
 	source, err := filepath.Abs("testdata/smallwindow.go")
 	if err != nil {
 		t.Fatal(err)

@@ -141,8 +141,7 @@ type keptStore struct {
 	bucket   string // the URL of its archive; "": all layers are in dir
 }
 
-// opens starts a node on a directory, holds what it answers against a listing, and
-// uses it.
+// opens starts a node of these sources on a directory, and checks it.
 func opens(t *testing.T, kept keptStore) {
 	t.Helper()
 	place := server.Addresses{Client: servertest.FreeAddress(t), Peer: servertest.FreeAddress(t)}
@@ -167,12 +166,18 @@ func opens(t *testing.T, kept keptStore) {
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
+	checkNode(t, kept, place.Client, n.Store(), n.Scheduler())
+}
+
+// checkNode holds what the node at an address answers against a listing, and uses it.
+func checkNode(t *testing.T, kept keptStore, address string, store server.Store, scheduler firn.Scheduler) {
+	t.Helper()
 	want, err := os.ReadFile(kept.listed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	db := servertest.Dial(t, place.Client, client.Options{Token: adminToken, Timeout: time.Minute})
-	listed := listing(t, n.Store(), n.Scheduler())
+	db := servertest.Dial(t, address, client.Options{Token: adminToken, Timeout: time.Minute})
+	listed := listing(t, store, scheduler)
 	if kept.version4 {
 		listed += listingVersion4(t, db)
 	}
@@ -191,13 +196,13 @@ func opens(t *testing.T, kept keptStore) {
 	got, lines := strings.Split(listed, "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
-			t.Errorf("%s has %d lines, and these sources list %d. From line %d on they differ:\n%s\nhere\n%s", kept.listed, len(lines), len(got), i+1,
+			t.Errorf("%s has %d lines, and the node lists %d. From line %d on they differ:\n%s\nhere\n%s", kept.listed, len(lines), len(got), i+1,
 				strings.Join(lines[i:min(i+3, len(lines))], "\n"), strings.Join(got[i:min(i+3, len(got))], "\n"))
 			break
 		}
 	}
-	uses(t, n.Store(), place.Client)
-	firesDeadlines(t, n.Store(), n.Scheduler())
+	uses(t, store, address)
+	firesDeadlines(t, store, scheduler)
 	if kept.bucket != "" {
 		verifyArchive(t, db)
 	}

@@ -2333,6 +2333,7 @@ components:
         damage: {type: string}
         moved_from: {type: string, description: 'The peer address that the node has left, until an operator dismisses the move'}
         last_scrub: {type: string, format: date-time, description: When the node last completed a scrub}
+        hold_version: {type: integer, description: The node keeps the cluster version from rising above this}
     Outstanding:
       type: object
       required: [schedules, more_schedules, schedules_paused, groups, restricted]

@@ -20,7 +20,7 @@ func getCluster(ctx context.Context, c *Call) (*jsonapi.Cluster, error) {
 			return jsonapi.Node{
 				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,
 				Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage, MovedFrom: n.MovedFrom,
-				LastScrub: n.LastScrub.UTC(),
+				LastScrub: n.LastScrub.UTC(), HoldVersion: n.HoldVersion,
 			}
 		}),
 	}, err
