@@ -221,6 +221,14 @@ func TestDamageIsExitStatus7(t *testing.T) {
 	}
 }
 
+func TestServeRefusesAHoldAtAVersionThatItLacks(t *testing.T) {
+	t.Parallel()
+	for _, hold := range []string{"1", "99"} {
+		newCLI(t).fails(exitUsage, "--hold-version "+hold+" is not a cluster version",
+			"serve", "--check", "--id", "n1", "--dir", t.TempDir(), "--listen", "127.0.0.1:1", "--peer", "127.0.0.1:2", "--hold-version", hold)
+	}
+}
+
 // TestServeRefusesLimitsThatItWouldNotKeep tries each limit one above its most.
 func TestServeRefusesLimitsThatItWouldNotKeep(t *testing.T) {
 	t.Parallel()
