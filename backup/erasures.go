@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -29,6 +30,7 @@ type erasureList struct {
 	until     time.Time // the latest of any history
 	erasures  []firn.Erasure
 	histories []historyErasures // in the order of their first backups
+	merged    []string          // the files in addedDir that it includes
 }
 
 // historyErasures says which erasures a history has made.
@@ -113,8 +115,25 @@ func (l *erasureList) origin(index int, restored firn.ID) (origin firn.ID) {
 	return origin
 }
 
+// erasureList returns the list, with the erasures that were added since.
 func (p *Place) erasureList() (list erasureList, _ error) {
-	path := p.path(erasuresFile)
+	added, err := p.addedErasures() // first, because a backup may move them to the list
+	if err != nil {
+		return list, err
+	}
+	if list, err = p.readErasures(p.path(erasuresFile)); err != nil {
+		return list, err
+	}
+	list.merged = slices.Sorted(maps.Keys(added))
+	for _, path := range list.merged {
+		for _, h := range added[path].histories {
+			list.add(&Manifest{History: h.History}, added[path].erasures, false)
+		}
+	}
+	return list, nil
+}
+
+func (p *Place) readErasures(path string) (list erasureList, _ error) {
 	text, err := p.read(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return list, nil
@@ -185,5 +204,13 @@ func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures [
 	if err := p.fs.Rename(draft, p.path(erasuresFile)); err != nil {
 		return err
 	}
-	return diskfs.SyncDir(p.fs, p.dir)
+	if err := diskfs.SyncDir(p.fs, p.dir); err != nil {
+		return err
+	}
+	for _, path := range list.merged {
+		if err := p.fs.Remove(path); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -95,6 +95,12 @@ func ReadGroups(fs vfs.FS, dir string) (*Groups, error) {
 	return g, pebbledb.WrapDamage(err)
 }
 
+// GroupsOf reads the groups of an open store, while nothing is applied to it.
+func GroupsOf(e *Engine) (*Groups, error) {
+	g, err := groups.Save(e.store.DB)
+	return g, pebbledb.WrapDamage(err)
+}
+
 // ForgetErasedReasons takes from the groups of an older copy what consumers said about events that
 // this store has erased or removed since. [Cut] would bring that back, and no purge would find it.
 func (e *Engine) ForgetErasedReasons(ctx context.Context, g *Groups) error {

@@ -30,14 +30,18 @@ type RestoreOptions struct {
 	// Replay, which may be nil, applies further entries of the log to those files.
 	Replay func(*engine.Engine) error
 
+	// ReplayBeyond, which may be nil, follows Replay with the entries that go beyond At. Consumer
+	// groups continue from their progress between the two.
+	ReplayBeyond func(*engine.Engine) error
+
 	// At cuts the store back to a moment, or to a position, which must be the end
 	// of an append. The zero point restores all of it.
 	At firn.Point
 
 	// Before writes the files of an older copy, without events after At, into a
 	// directory. Consumer groups then continue from their progress in that copy.
-	// If Before is nil, they continue from their progress in the restored store,
-	// but not from after At.
+	// Without Before and ReplayBeyond, they keep their progress in the restored store,
+	// limited to At, and are paused.
 	Before func(dir string) error
 
 	// Erasures are made again, unless the restored store has recorded them. So are those that
@@ -58,6 +62,11 @@ type RestoreOptions struct {
 
 	// BeforeErasing, which may be nil, is told of the erasures that are about to be made again.
 	BeforeErasing func([]firn.Erasure)
+
+	// LaterAccess has the last versions of the users and roles in each later history. What these have
+	// lost since the restored point is revoked again, except for SkipRevocations; see [RevocationKey].
+	LaterAccess     [][]engine.Definition
+	SkipRevocations []string
 
 	// Copy makes a store that runs beside its parent. It is another cluster, which the parent's
 	// directories and prefixes of backups refuse. Its groups and schedules are paused, and
@@ -93,6 +102,9 @@ type Restored struct {
 
 	Paused       *PausedSchedules // nil: schedules were not paused
 	PausedGroups int
+	GroupsAhead  []string // are paused, because their progress is from after Position
+
+	Revocations []Revocation
 
 	ErasedAgain uint64            // erasures that the copy had not recorded up to Position
 	Erasures    *RestoredErasures // nil: there were none
@@ -111,7 +123,7 @@ func CheckRestore(dir string) error {
 }
 
 // Restore creates the data directory of a node from the files of a store. It
-// begins a new history, erases again, verifies every invariant and makes the
+// begins a new history, revokes and erases again, verifies every invariant and makes the
 // result durable. Only then does it move the store into place. So a restore
 // that fails or is interrupted leaves only a work directory, and no node starts
 // until a restore has succeeded. Then start the node as the only member of its
@@ -161,8 +173,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	if err := errors.Join(diskfs.SyncDir(fs, d.sub(engineDir)), diskfs.SyncDir(fs, work)); err != nil {
 		return done, err
 	}
+	var then *engine.Groups
 	if o.Replay != nil {
-		if err := replay(d, o); err != nil {
+		if then, err = replay(d, o); err != nil {
 			return done, damaged("the store", err)
 		}
 	}
@@ -170,8 +183,9 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 		return done, damaged("the store", err)
 	}
 	var recorded recordedErasures
+	var groupsAreAhead bool
 	if !o.At.IsZero() {
-		if recorded, err = cutBack(ctx, fs, d, o); err != nil {
+		if recorded, groupsAreAhead, err = cutBack(ctx, fs, d, then, o); err != nil {
 			return done, damaged("the store", err)
 		}
 	}
@@ -185,6 +199,12 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	var at restoredStore
 	if err = pauseRestored(e, &done); err == nil {
 		at, err = beginHistory(e, &done)
+	}
+	if err == nil && groupsAreAhead {
+		err = pauseGroupsAhead(ctx, e, &done)
+	}
+	if err == nil {
+		err = revokeAgain(ctx, e, o, &done)
 	}
 	if err == nil && o.Copy {
 		err = becomeCopy(ctx, e, o.BucketURL, &done)
@@ -223,29 +243,36 @@ func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (do
 	return done, d.sync()
 }
 
-func replay(d *dataDir, o *RestoreOptions) error {
+// replay returns the groups from before o.ReplayBeyond, if that is set.
+func replay(d *dataDir, o *RestoreOptions) (then *engine.Groups, _ error) {
 	e, err := engine.Open(d.sub(engineDir), o.engineOptions(d))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err = o.Replay(e); err == nil {
+	if err = o.Replay(e); err == nil && o.ReplayBeyond != nil {
+		if then, err = engine.GroupsOf(e); err == nil {
+			err = o.ReplayBeyond(e)
+		}
+	}
+	if err == nil {
 		_, _, err = e.Flush()
 	}
-	return cmp.Or(err, e.Close())
+	return then, cmp.Or(err, e.Close())
 }
 
-// cutBack cuts the store back to the point o.At. It returns the erasures that it had before.
-func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (recorded recordedErasures, err error) {
+// cutBack cuts the store back to the point o.At. It returns the erasures that it had before, and whether
+// the groups have kept their later progress. then may be nil.
+func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, then *engine.Groups, o *RestoreOptions) (recorded recordedErasures, groupsAreAhead bool, err error) {
 	options := o.engineOptions(d)
 	e, err := engine.Open(d.sub(engineDir), options)
 	if err != nil {
-		return recorded, err
+		return recorded, false, err
 	}
+	head, _ := e.Head()
 	to, _, err := resolveCut(e, o.At)
 	if err == nil {
 		recorded, err = readErasures(ctx, &erasure.Ledger{Engine: e})
 	}
-	var then *engine.Groups
 	if err == nil && o.Before != nil {
 		then, err = groupsBefore(fs, d.sub(target.Before), o.Before)
 	}
@@ -257,9 +284,9 @@ func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (rec
 		err = engine.BringBack(ctx, d.sub(engineDir), options, max(to, 1))
 	}
 	if err != nil {
-		return recorded, err
+		return recorded, false, err
 	}
-	return recorded, engine.Cut(d.sub(engineDir), options, to, then)
+	return recorded, then == nil && to < head, engine.Cut(d.sub(engineDir), options, to, then)
 }
 
 // groupsBefore reads the groups of the older copy, which fill writes into a directory.

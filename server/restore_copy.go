@@ -3,13 +3,10 @@ package server
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/group"
 )
 
 // becomeCopy makes a restored store another cluster, and pauses what would act on the outside.
@@ -34,13 +31,8 @@ func becomeCopy(ctx context.Context, e *engine.Engine, parentURL string, done *R
 	}
 	groups, _ := e.Definitions(command.ClassGroup)
 	for _, d := range groups {
-		body, err := group.WithPaused(d.Name, d.Body, true)
-		if err != nil {
+		if err := pauseGroup(ctx, e, &d); err != nil {
 			return err
-		}
-		pause := command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte(d.Name), Expect: firn.Exists, Body: body}
-		if err := applyWithoutLog(ctx, e, &pause); err != nil {
-			return fmt.Errorf("pausing the group %s: %w", d.Name, err)
 		}
 	}
 	done.Paused, done.PausedGroups = &PausedSchedules{}, len(groups)

@@ -18,6 +18,8 @@ type RestorePreview struct {
 	Position firn.Position // as in [Restored]
 	Time     time.Time
 
+	Revocations []Revocation
+
 	PointErr    error // why it would refuse At
 	ErasuresErr error // why it would refuse SkipErasures, LostErasures or UncheckedErasures
 }
@@ -39,8 +41,11 @@ func PreviewRestore(ctx context.Context, fs vfs.FS, dir string, o RestoreOptions
 			err = closing
 		}
 	}()
-	if o.Replay != nil {
-		if err := o.Replay(e); err != nil {
+	for _, replay := range []func(*engine.Engine) error{o.Replay, o.ReplayBeyond} {
+		if replay == nil {
+			continue
+		}
+		if err := replay(e); err != nil {
 			return found, err
 		}
 	}
@@ -50,6 +55,9 @@ func PreviewRestore(ctx context.Context, fs vfs.FS, dir string, o RestoreOptions
 	}
 	if errors.Is(err, firn.ErrInvalid) || errors.Is(err, firn.ErrBeforeStore) {
 		return RestorePreview{PointErr: err}, nil
+	}
+	if err == nil {
+		found.Revocations, err = planRevocations(e, found.Position, found.Time, &o)
 	}
 	if err != nil || len(o.SkipErasures)+len(o.LostErasures)+len(o.UncheckedErasures) == 0 {
 		return found, err

@@ -30,7 +30,7 @@ type backupOptions struct {
 }
 
 func newBackupCommand(c *console) *cobra.Command {
-	cmd := cmdline.Parent("backup create|list|verify DIR|URL", "Create, list and verify backups in a directory or a bucket")
+	cmd := cmdline.Parent("backup create|list|verify|forget DIR|URL", "Create, list and verify backups in a directory or a bucket")
 	cmd.Long = `Create, list and verify single backups. They are stored in DIR, a directory on this
 machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTORY.
 
@@ -48,7 +48,7 @@ For continuous backup, see firn serve --bucket and firn docs guides/backups.`
 	})
 	verify := newBackupReadCommand(c, "verify", "Check backups for corruption", runBackupVerify)
 	verify.Long = "Read the files of all backups and check them. The exit status is 7 if one is corrupt."
-	cmd.AddCommand(newBackupCreateCommand(c), newBackupReadCommand(c, "list", "List backups, with the furthest of a history last", runBackupList), verify)
+	cmd.AddCommand(newBackupCreateCommand(c), newBackupReadCommand(c, "list", "List backups, with the furthest of a history last", runBackupList), verify, newBackupForgetCommand(c))
 	return cmd
 }
 
@@ -75,8 +75,10 @@ Archived layers are also copied, through the node, so the backup does not depend
 another bucket.
 
 The command also saves the list of erasures, which are reapplied when any backup in that
-location is restored. --keep never deletes this list, the base backups of a continuous
-backup, or the backups of another history, such as those from before a restore. It
+location is restored. firn erase adds to it, if the same user runs it on this machine.
+
+--keep never deletes this list, the base backups of a continuous backup, or the
+backups of another history, such as those from before a restore. It
 deletes only backups that this cluster can prove to be its own, and names the others:
 a copy of a node's disk does not delete the backups of the original. A backup that is
 further on than the new one always stays.
@@ -149,6 +151,7 @@ func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {
 	if err := place.complete(s, taking, m, erasures); err != nil {
 		return err
 	}
+	s.rememberBackups(place, o.bucket, m)
 	return o.finish(s, place, m, taking)
 }
 

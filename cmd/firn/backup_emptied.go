@@ -1,7 +1,6 @@
 package main
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -9,8 +8,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/backup/bucket"
-	"github.com/firndb/firn/cmd/firn/internal/contexts"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/shell"
 )
@@ -22,15 +19,10 @@ import (
 // reportEmptied warns if a location has lost this user's backups, until its file is removed.
 // A location counts once it is rotated or used again, so a temporary directory does not.
 func (s *session) reportEmptied(place backupLocation, m *backup.Manifest, wasEmpty, rotates bool) []output.Field {
-	settings := contexts.UserDir(s.env)
-	if settings == "" {
+	if s.locationsDir() == "" {
 		return nil
 	}
-	name := place.String()
-	if path, err := filepath.Abs(name); err == nil && !bucket.IsURL(name) {
-		name = path
-	}
-	file := filepath.Join(string(settings), "backup-locations", fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, m.Cluster, name))))
+	file := filepath.Join(s.locationsDir(), locationFile(m.Cluster, place.String()))
 	found, err := os.ReadFile(file)
 	isKnown := err == nil
 	if isKnown && wasEmpty && len(found) == 0 {

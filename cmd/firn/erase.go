@@ -55,6 +55,9 @@ The nodes remove the values from their files automatically, within a day by defa
 With --purge, they do so immediately and the command waits for them. The exit status is
 5 if a node has not confirmed the purge.
 
+The erasure is also recorded wherever you have run firn backup create from this machine,
+so that a restore repeats it. The exit status is 5 if such a location cannot be reached.
+
 On a terminal, the command asks for confirmation. Otherwise it requires --yes.
 
 See firn docs guides/erasing-data.`,
@@ -121,19 +124,20 @@ func (o *eraseOptions) eraseAll(s *session, requests []firn.EraseRequest) error 
 			for _, left := range requests[i:] {
 				fmt.Fprintf(s.err, "not finished: the %s\n", left.Target())
 			}
-			err = errors.Join(fmt.Errorf("%d of %d erasures succeeded; the %s: %w", i, len(requests), r.Target(), err), o.print(s, made))
+			err = errors.Join(fmt.Errorf("%d of %d erasures succeeded; the %s: %w", i, len(requests), r.Target(), err), o.print(s, made), s.recordInBackups(made))
 		}
 		if err != nil {
 			return err
 		}
 		made = append(made, e)
 	}
+	unrecorded := s.recordInBackups(made)
 	if o.purge && len(made) > 1 {
 		if err := s.renewConfirmations(made); err != nil {
-			return fmt.Errorf("all erasures succeeded, but their records could not be read; see firn erase list: %w", err)
+			return errors.Join(fmt.Errorf("all erasures succeeded, but their records could not be read; see firn erase list: %w", err), unrecorded)
 		}
 	}
-	return o.report(s, made)
+	return errors.Join(o.report(s, made), unrecorded)
 }
 
 func (s *session) renewConfirmations(made []firn.Erasure) error {

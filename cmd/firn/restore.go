@@ -23,6 +23,9 @@ type restoreOptions struct {
 	erasureFiles []string
 	skipErasures []string
 
+	skipRevocations       []string
+	ignoreLostRevocations bool
+
 	erasureCounts string // says how many came from each file
 	badLocation   error  // is reported once the target is marked
 }
@@ -62,11 +65,9 @@ Point-in-time recovery:
   first backup that covers the point, and discards the events, stream lifecycle changes
   (such as deletes) and definitions that came later.
 
-  Consumer groups then resume from their progress in the newest backup taken before
-  that point, so some events may be redelivered, but none are skipped. If there is no
-  such backup, or if you restore a single backup from a bucket, groups keep the later
-  progress in the restored backup. They may then skip events unless you run
-  firn group rewind.
+  Consumer groups then resume from their last known progress before that point, so
+  some events may be redelivered, but none are skipped. If only later progress is
+  known, they are paused: rewind them, and run firn group resume.
 
 Archived layers:
   When you restore from a bucket, archived layers stay there, and the restore places a
@@ -83,6 +84,11 @@ Erasures:
   It also reapplies the erasures of other histories in the same location, and lists
   them first, as does --dry-run. --skip-erasure excludes an erasure from this restore
   and from later restores of the restored store.
+
+Revocations:
+  Users and roles lose what later backups in the same location show them to have lost,
+  and replaced tokens stay replaced. To undo the deletion of a user, or another such
+  change, add --skip-revocation NAME.
 
 After the restore:
   Start the restored store as a single-node cluster, then let the other nodes join it:
@@ -130,6 +136,8 @@ func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120), a timestamp (2026-03-01T14:32:07Z) or a time ago (2h)")
 	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "file with additional erasures to reapply, written by firn erase list -o json, or - for standard input; may be repeated")
 	addSkipErasureFlag(f, &o.skipErasures)
+	f.StringArrayVar(&o.skipRevocations, "skip-revocation", nil, "user, or role:NAME, to leave as it was at the restored point; may be repeated")
+	f.BoolVar(&o.ignoreLostRevocations, "ignore-lost-revocations", false, "restore even if a later backup, which may revoke a user's access, cannot be read")
 	o.from.addHistoryFlag(f)
 	return f
 }
@@ -140,6 +148,7 @@ func (o *restoreOptions) plan(s *session, name string) (_ *restore.Plan, err err
 		return nil, o.badLocation
 	}
 	options := restore.Options{To: o.to, Backup: o.name, Copy: o.copy, SkipErasures: o.skipErasures, DryRun: o.dryRun}
+	options.SkipRevocations, options.IgnoreLostRevocations = o.skipRevocations, o.ignoreLostRevocations
 	if o.unarchive {
 		options.Layers = restore.CopyLayers
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -23,12 +24,12 @@ func (o *restoreOptions) announce(s *session, p *restore.Plan) {
 	}
 	switch {
 	case p.At.IsZero():
-	case p.Log != nil:
+	case p.LogObjects() > 0:
 		fmt.Fprintf(s.err, "as of %v\n", p.At)
 	case p.Groups != nil:
 		fmt.Fprintf(s.err, "as of %v; consumer groups resume from their positions in backup %s\n", p.At, p.Groups.Name)
 	default:
-		fmt.Fprintf(s.err, "as of %v; consumer groups resume from their positions in that backup, because there is no earlier one\n", p.At)
+		fmt.Fprintf(s.err, "as of %v; consumer groups whose progress is from after that point will be paused\n", p.At)
 	}
 }
 
@@ -55,6 +56,7 @@ func (o *restoreOptions) printPlan(s *session, p *restore.Plan) error {
 	fields = append(fields, o.noteErasures(s, p))
 	fields = append(fields, erasureFields(&p.Erasures)...)
 	fields = append(fields, plannedDepths(p).field(), output.Number("backup_position", p.Base.Position), output.Time("backup_time", p.Base.Time))
+	fields = append(fields, s.noteRevocations(p.Revocations)...)
 	if len(p.Faults) > 0 {
 		fields = append(fields, faultsField(p.Faults))
 	}
@@ -69,7 +71,9 @@ func (o *restoreOptions) printResult(s *session, p *restore.Plan, result *restor
 	done := &result.Store
 	s.noteReached(p, done)
 	knownUntil := o.noteErasures(s, p)
+	revocations := s.noteRevocations(done.Revocations)
 	o.noteNextSteps(s, p, done)
+	s.noteGroupsAhead(done)
 	fields := []output.Field{
 		output.Text("dir", o.to), output.Text("backup", p.Base.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
 		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
@@ -82,10 +86,14 @@ func (o *restoreOptions) printResult(s *session, p *restore.Plan, result *restor
 	}
 	fields = append(fields, output.Number("erased_again", done.ErasedAgain), knownUntil)
 	if o.copy {
-		fields = append(fields, output.Bool("copy", true), output.Number("groups_paused", done.PausedGroups))
+		fields = append(fields, output.Bool("copy", true))
+	}
+	if o.copy || done.PausedGroups > 0 {
+		fields = append(fields, output.Number("groups_paused", done.PausedGroups))
 	}
 	fields = append(fields, erasureFields(&result.Erasures)...)
 	fields = append(fields, restoredDepths(p, done).field(), output.Time("time", done.Time))
+	fields = append(fields, revocations...)
 	if len(p.Faults) > 0 {
 		fields = append(fields, faultsField(p.Faults))
 	}
@@ -133,6 +141,14 @@ func (o *restoreOptions) noteNextSteps(s *session, p *restore.Plan, done *server
 	if done.Paused != nil {
 		s.notePausedSchedules(done.Paused)
 	}
+}
+
+func (s *session) noteGroupsAhead(done *server.Restored) {
+	if len(done.GroupsAhead) == 0 {
+		return
+	}
+	fmt.Fprintf(s.err, "these consumer groups are paused, because their progress is from after position %d, and what their handlers appended since is lost: %s\n"+
+		"once the node runs, move each back to before the events that it had yet to handle with firn group rewind NAME --to TIME, and run firn group resume NAME\n", done.Position, strings.Join(done.GroupsAhead, ", "))
 }
 
 func (s *session) noteCopy(done *server.Restored) {

@@ -145,6 +145,8 @@ func (u *upFrom) copyOnce(s *session, dir string) error {
 	}
 	s.noteReached(plan, &done.Store)
 	u.restore.noteErasures(s, plan)
+	s.noteRevocations(done.Store.Revocations)
+	s.noteGroupsAhead(&done.Store)
 	s.noteCopy(&done.Store)
 	return os.WriteFile(marker, []byte(source), 0o600)
 }

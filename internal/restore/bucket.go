@@ -57,7 +57,14 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 	if err != nil {
 		return err
 	}
-	return p.chooseErasures(kept, until)
+	if err := p.chooseErasures(kept, until); err != nil {
+		return err
+	}
+	later, lost, err := store.LaterAccess(ctx, p.earliestEnd())
+	if err != nil {
+		return err
+	}
+	return p.chooseRevocations(ctx, later, lost)
 }
 
 // checkLogEnd reports a log that has lost its last objects. What is left can still be restored.

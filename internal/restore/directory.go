@@ -55,7 +55,7 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 		switch {
 		case b.Err == nil:
 		case !o.At.IsZero():
-			p.notef("warning: the backup %s is left out (%v); if it is the only one before the point, consumer groups may skip events", b.Name, b.Err)
+			p.notef("warning: the backup %s is left out (%v)", b.Name, b.Err)
 		case o.Backup == "" && p.Base.Local:
 			p.notef("warning: the backup %s is left out (%v); it may have more events than %s, which was taken with --local", b.Name, b.Err, p.Base.Name)
 		}
@@ -70,7 +70,14 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 	if len(o.Erasures) == 0 {
 		p.note(StaleListWarning(list, p.Base.History, until))
 	}
-	return p.chooseErasures(kept, until)
+	if err := p.chooseErasures(kept, until); err != nil {
+		return err
+	}
+	later, lost, err := p.laterAccessInDirectory(ctx, list)
+	if err != nil {
+		return err
+	}
+	return p.chooseRevocations(ctx, later, lost)
 }
 
 // checkGroups reads the groups of the older backup, whose files Run does not check.

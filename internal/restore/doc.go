@@ -11,4 +11,5 @@
 //	directory.go, bucket.go   which backup and which log
 //	preview.go                which position is reached, and what would be refused
 //	erasures.go, skip.go      which erasures are repeated
+//	revocations.go            which later users and roles count
 package restore

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/restore/target"
 	"github.com/firndb/firn/server"
 )
@@ -29,6 +30,9 @@ type Options struct {
 
 	Erasures     []firn.Erasure // in addition to those beside the backups
 	SkipErasures []string       // ids, streams or subjects
+
+	SkipRevocations       []string // NAME of a user, or role:NAME
+	IgnoreLostRevocations bool     // continue if a later backup cannot be read
 
 	// DryRun finds Plan.End even if that takes a replay of the log, which Run would repeat.
 	DryRun bool
@@ -60,7 +64,8 @@ type Plan struct {
 
 	EndUnproved bool // the bucket has no marker that would show a lost end of its log
 
-	Erasures Erasures
+	Erasures    Erasures
+	Revocations []server.Revocation // complete only for a dry run
 
 	Faults  []string // corruption that does not stop this restore
 	Notes   []string // what the operator should know before Run
@@ -70,6 +75,8 @@ type Plan struct {
 	storage backup.Storage
 	place   *backup.Place // nil for a bucket
 	bucket  bucket.Bucket
+
+	laterAccess [][]engine.Definition
 }
 
 // NewPlan chooses the backup, the log and the erasures, and refuses what cannot work.

@@ -18,14 +18,12 @@ import (
 // findEnd sets End and Refusal. The names of the objects tell where a whole backup ends. For a point
 // inside the log only a replay can tell, because the log also has the appends that were refused.
 func (p *Plan) findEnd(ctx context.Context) error {
-	last := continuous.Point{Position: p.Base.Position, Time: p.Base.Time}
-	if p.Log != nil {
-		last = p.Log.To
-	}
+	last := p.last()
 	if includes(p.At, last) {
 		p.End = &last
 	}
 	isSettled := p.End != nil && len(p.Erasures.Skipped)+len(p.ownLostErasures())+len(unchecked(p.Erasures.Repeated)) == 0
+	isSettled = isSettled && (len(p.laterAccess) == 0 || !p.options.DryRun)
 	leavesItToRun := p.LogObjects() > 0 && !p.options.DryRun
 	if isSettled || leavesItToRun {
 		return nil
@@ -34,16 +32,25 @@ func (p *Plan) findEnd(ctx context.Context) error {
 	switch {
 	case err == nil:
 		p.End, p.Refusal = &continuous.Point{Position: found.Position, Time: found.Time}, found.ErasuresErr
+		p.Revocations = found.Revocations
 		return found.PointErr
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case !p.options.DryRun: // Run reads the same files, and knows what to advise
 		return nil
 	case diskfs.Refused(err), errors.Is(err, errNoTempDir), errors.Is(err, firn.ErrNoSpace):
-		p.notef("warning: the dry run cannot replay the log (%v), so it has not checked the point and the erasures; set TMPDIR to a directory with free space", err)
+		p.notef("warning: the dry run cannot replay the log (%v), so it has not checked the point, the erasures and the revocations; set TMPDIR to a directory with free space", err)
 		return nil
 	}
 	return err
+}
+
+// last returns where the base and the log end.
+func (p *Plan) last() continuous.Point {
+	if p.Log != nil {
+		return p.Log.To
+	}
+	return continuous.Point{Position: p.Base.Position, Time: p.Base.Time}
 }
 
 // includes reports whether a restore to a point has some event.

@@ -63,12 +63,18 @@ func (p *Plan) keepLayers(ctx context.Context, history firn.ID, objects []server
 // storeOptions translates the plan for package server.
 func (p *Plan) storeOptions(ctx context.Context) server.RestoreOptions {
 	o := server.RestoreOptions{Dir: p.options.To, At: p.At, Copy: p.options.Copy, Progress: p.progress("verify")}
+	o.LaterAccess, o.SkipRevocations = p.laterAccess, p.options.SkipRevocations
 	p.addErasures(&o)
 	if p.Log != nil {
 		o.BucketURL, o.Archive = p.bucket.String(), p.Log.Archive()
 		o.Fill = func(dir string) error { return p.Log.Fill(ctx, dir, p.progress("base")) }
 		if p.LogObjects() > 0 {
 			o.Replay = func(e *engine.Engine) error { return p.Log.Replay(ctx, e, p.progress("log")) }
+		}
+		if p.LogObjects() > 0 && !includes(p.At, p.last()) {
+			within, beyond := p.Log.Split()
+			o.Replay = func(e *engine.Engine) error { return within.Replay(ctx, e, p.progress("log")) }
+			o.ReplayBeyond = func(e *engine.Engine) error { return beyond.Replay(ctx, e, func(_, _ uint64) {}) }
 		}
 		return o
 	}

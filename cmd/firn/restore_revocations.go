@@ -1,0 +1,30 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/server"
+)
+
+// noteRevocations lists what a restore does to users and roles, and returns that as a field, if any.
+func (s *session) noteRevocations(list []server.Revocation) []output.Field {
+	if len(list) == 0 {
+		return nil
+	}
+	lines, objects := []string{fmt.Sprint(len(list))}, [][]byte{}
+	for _, r := range list {
+		text := strings.Join(r.Effects, ", ")
+		if r.Skipped {
+			text = "skipped"
+		}
+		lines = append(lines, server.RevocationKey(r.Class, r.Name)+"  "+text)
+		effects, _ := json.Marshal(append([]string{}, r.Effects...)) // strings cannot fail
+		objects = append(objects, output.ObjectLine([]output.Field{output.Text(r.Class.String(), r.Name), output.JSON("effects", effects), output.Bool("skipped", r.Skipped)}))
+	}
+	fmt.Fprintf(s.err, "the restore repeats these later revocations; to skip one, restore with --skip-revocation NAME:\n  %s\n", strings.Join(lines[1:], "\n  "))
+	return []output.Field{output.Lines("revocations", lines, jsonline.List(objects))}
+}
