@@ -15,7 +15,7 @@ import (
 func pauseGroupsAhead(ctx context.Context, e *engine.Engine, done *Restored) error {
 	groups, _ := e.Definitions(command.ClassGroup)
 	for _, d := range groups {
-		if progress, _ := e.GroupProgress(d.Name); progress.Step == 0 || progress.Reached == 0 {
+		if progress, _ := e.GroupProgress(d.Name); progress.Step == 0 {
 			continue
 		}
 		if err := raiseVersion(ctx, e); err != nil {

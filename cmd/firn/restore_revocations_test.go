@@ -54,7 +54,7 @@ func TestRestoreRepeatsRevocations(t *testing.T) {
 	o.want(0, "", as("backup create "+dir)...)
 	for _, change := range []string{
 		"user delete gone --yes", "user suspend idle", "user suspend back", "user resume back", "user update less --role read",
-		"role update support --allow read,append --deny read:order-",
+		"role create support --allow read,append --deny read:order-",
 	} {
 		o.want(0, "", as(change)...)
 	}

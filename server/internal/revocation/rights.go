@@ -29,8 +29,8 @@ func limitRights(u, now *security.User, roles, rolesNow, limited map[string]firn
 		limitBuiltIn(u, now)
 	}
 	u.Roles = slices.DeleteFunc(slices.Clone(u.Roles), func(role string) bool {
-		_, exists := limited[role]
-		return !exists
+		rules, exists := limited[role]
+		return !exists || len(uncovered(rules.Deny, wanted.Deny)) > 0 // which it may, if one version is an admin
 	})
 	u.Rules.Deny = slices.Concat(u.Rules.Deny, uncovered(wanted.Deny, rulesOf(u, limited).Deny))
 	for _, r := range uncovered(wanted.Allow, rulesOf(u, limited).Allow) {
