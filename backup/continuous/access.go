@@ -115,7 +115,8 @@ func (r *accessReader) follow(ctx context.Context, reached uint64, log []logObje
 		}
 		if f.first > reached+1 {
 			hasGap = true
-			r.lost = cmp.Or[error](r.lost, firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", r.store.ID, reached+1, f.first-1))
+			gap := firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", r.store.ID, reached+1, f.first-1)
+			r.lost = cmp.Or[error](r.lost, gap)
 		}
 		for _, e := range f.entries {
 			if e.Index <= reached || len(e.Data) == 0 {
@@ -123,8 +124,8 @@ func (r *accessReader) follow(ctx context.Context, reached uint64, log []logObje
 			}
 			if entry, err := command.ParseEntry(e.Data); err == nil {
 				r.access.Follow(entry, hasGap)
-			} else {
-				r.lost = cmp.Or(r.lost, r.store.errDamaged(r.store.logName(f.logObject), "%v", err))
+			} else if r.lost == nil {
+				r.lost = r.store.errDamaged(r.store.logName(f.logObject), "%v", err)
 			}
 		}
 		reached = max(reached, f.last)

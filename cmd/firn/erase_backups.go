@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/server"
 )
 
 // recordInBackups writes erasures to the locations of this user's single backups, so that a restore of
@@ -53,7 +52,7 @@ func (r *rememberedBackups) access() bucket.Options {
 
 // addErasures creates no location: an empty one may be a share that is not mounted.
 func (r *rememberedBackups) addErasures(s *session, history firn.ID, made []firn.Erasure) error {
-	if slices.ContainsFunc(made, func(e firn.Erasure) bool { return server.CheckErasure(&e) != nil }) {
+	if slices.ContainsFunc(made, func(e firn.Erasure) bool { return e.Stream == "" && len(e.Rules) == 0 }) {
 		return errors.New("this user may not read the erasure's rules")
 	}
 	if !bucket.IsURL(r.Location) {

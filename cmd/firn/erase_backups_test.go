@@ -40,6 +40,10 @@ func TestEraseReachesSingleBackups(t *testing.T) {
 	o.want(exitNotFound, "not a remembered", "backup", "forget", gone)
 	o.want(0, "recorded in "+dir, "erase", "--stream", "person-7", "--yes")
 	o.want(0, "", "backup", "create", dir)
+	o.want(0, "", "append", "person-acme-1", "--type", "T")
+	tenant := o.addUser("acme", "--allow", "erase:person-acme-", "--token-file", o.addUser("boss", "--role", "admin"))
+	o.want(exitUnavailable, "may not read the erasure's rules", "erase", "--stream-prefix", "person-acme-", "--yes", "--token-file", tenant)
+	o.restoresSecret(secret, `"erased_again":1,`, url, "--bucket-key", key)
 	if left, _ := os.ReadDir(filepath.Join(dir, "erasures-added")); len(left) > 0 {
 		t.Errorf("the backup has not moved %v to its list", left)
 	}

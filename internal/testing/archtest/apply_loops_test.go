@@ -24,7 +24,8 @@ var applyFiles = []string{
 // loopsOverEntry are the functions whose loops run over the parts of the entry, of one schedule, or
 // of the rules for tags.
 var loopsOverEntry = map[string]string{
-	"apply": `FirstMatchAmong appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
+	"apply": `Follow NewAccess
+		FirstMatchAmong appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
 		entry erase evaluateAppend evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice lacksVerdict namedTwice
 		noteStored notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
