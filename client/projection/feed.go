@@ -3,6 +3,7 @@ package projection
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -168,6 +169,8 @@ func (f *feed) serve(ctx context.Context) (bool, error) {
 	switch {
 	case errors.Is(err, errMoved), ctx.Err() != nil:
 		return false, err
+	case sqlState(err) == refused:
+		return false, fmt.Errorf("projection %s cannot switch its views to version %d: %w", f.p.Name, f.p.Version, err)
 	case err != nil:
 		f.shown.hinder(err)
 		f.peace = time.Now().Add(switchWait)
@@ -206,7 +209,21 @@ func (f *feed) pulse(ctx context.Context) error {
 			f.shown.lead(head)
 		}
 		f.shown.tick()
+		if err := f.protect(ctx); sqlState(err) == refused {
+			return fmt.Errorf("projection %s: %w", f.p.Name, err)
+		}
 		f.tidy(ctx, replaced)
 	}
 	return nil
+}
+
+// protect makes the views obey row-level security that was enabled after they were created.
+func (f *feed) protect(ctx context.Context) error {
+	if shown, _ := f.shown.get(); shown.Building || f.database() != postgres {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, f.o.beat()) // it may wait for readers, and the pulse must not stop
+	defer cancel()
+	_, err := f.db.ExecContext(ctx, block(obeyPolicies, f.set.tables, f.set.number, "{switches}", "false"))
+	return err
 }

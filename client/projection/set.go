@@ -171,6 +171,11 @@ func (p *Projection) create(ctx context.Context, db *sql.DB, kind dialect, numbe
 		if err := p.Setup(ctx, newTx(tx, kind, true, number, p.Tables)); err != nil {
 			return fmt.Errorf("in Setup: %w", err)
 		}
+		if kind == postgres {
+			if _, err := tx.ExecContext(ctx, block(markPolicies, p.Tables, number)); err != nil {
+				return err
+			}
+		}
 		if state == serving {
 			return show(ctx, tx, kind, nil, number, p.Tables)
 		}

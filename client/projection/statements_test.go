@@ -23,8 +23,8 @@ func TestStatementsAreShared(t *testing.T) {
 		"createSets": createSets, "createOneServes": createOneServes, "createFailed": createFailed, "createStamps": createStamps,
 		"selectSets": selectSets, "insertSet": insertSet, "claimSet": claimSet, "advanceSet": advanceSet, "beatSet": beatSet,
 		"releaseSet": releaseSet, "retireSet": retireSet, "serveSet": serveSet, "deleteSet": deleteSet, "deleteFailed": deleteFailed,
-		"markLost": markLost, "selectStamp": selectStamp, "upsertStamp": upsertStamp, "deleteStamp": deleteStamp, "selectGrants": selectGrants,
-		"selectUsed": selectUsed,
+		"markLost": markLost, "selectStamp": selectStamp, "upsertStamp": upsertStamp, "deleteStamp": deleteStamp,
+		"selectUsed": selectUsed, "markPolicies": markPolicies, "replaceView": replaceView, "obeyPolicies": obeyPolicies,
 	} {
 		if got := strings.Join(strings.Fields(own), " "); got != shared.Statements[name] {
 			t.Errorf("%s is\n%s\nbut the other languages have\n%s", name, got, shared.Statements[name])

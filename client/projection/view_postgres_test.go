@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // Without the braces, a rebuild would write to the tables that serve, and then serve empty ones.
@@ -26,5 +27,34 @@ func TestRebuildCannotUseTheViews(t *testing.T) {
 	}
 	if d := shown(t, db).diff(fold(t, s, everything)); d != "" {
 		t.Error(d)
+	}
+}
+
+// The runners of all languages send the same blocks, whose cases the tests of the Python client cover.
+func TestViewsObeyRowLevelSecurity(t *testing.T) {
+	s, db := filled(t), connect(t, database(t))
+	do := func(text string) {
+		t.Helper()
+		if _, err := db.Exec(text); err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+	}
+	obeys := func() bool {
+		return number(t, db, `SELECT COUNT(*) FROM pg_class WHERE oid = 'counts'::regclass AND 'security_invoker=true' = ANY (reloptions)`) == 1
+	}
+	passed(t, run(t, runner(t, db, s, counting(everything), quick)).Runner, 30)
+	do(`ALTER TABLE counts_1 ENABLE ROW LEVEL SECURITY; CREATE POLICY few ON counts_1 USING (events < 5)`)
+	testenv.Await(t, "the view obeys", obeys)
+
+	next := runner(t, db, s, second(), quick)
+	if err := next.Rebuild(t.Context()); err == nil || !strings.Contains(err.Error(), "CREATE POLICY few") {
+		t.Fatalf("without the policy's column, the rebuild returned %v", err)
+	}
+	do(`ALTER POLICY few ON counts_1 USING (stream = current_user)`)
+	if err := next.Rebuild(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if n := number(t, db, `SELECT COUNT(*) FROM pg_policy WHERE polrelid = 'counts_2'::regclass`); n != 1 || !obeys() {
+		t.Errorf("the new table has %d policies, or its view does not obey", n)
 	}
 }

@@ -316,6 +316,26 @@ test("a blocked switch says so, and a new version cannot use the old tables", as
   assert.deepEqual(await counts(), { a: 20 });
 });
 
+// The tests of the Python client cover the other cases of the same SQL.
+test("views obey row-level security, and a switch keeps it or fails", async (t) => {
+  const { add, counting, sql, start, wait } = await prepare(t);
+  const options = "SELECT reloptions::text FROM pg_class WHERE oid = 'counts'::regclass";
+  const obeys = async () => (await sql(options))[0]?.[0] === "{security_invoker=true}";
+  start(counting({ takeover: 400 }));
+  await wait(await add("a"));
+  await sql("ALTER TABLE counts_1 ENABLE ROW LEVEL SECURITY");
+  await until(obeys);
+  await sql("CREATE POLICY few ON counts_1 USING (n < 5)");
+  const next = counting({ version: 2, columns: "stream TEXT PRIMARY KEY, n TEXT", on: { A() {} } });
+  await assert.rejects(next.rebuild(), { name: "ProjectionError", message: /CREATE POLICY few/ });
+  await sql("ALTER POLICY few ON counts_1 USING (stream = current_user)");
+  await next.rebuild();
+  assert.ok(await obeys());
+  assert.deepEqual(await sql("SELECT 1 FROM pg_policy WHERE polrelid = 'counts_2'::regclass"), [
+    [1],
+  ]);
+});
+
 const losses = {
   restore: `UPDATE firn_projections SET history = '${randomUUID()}'`,
   rollback: "UPDATE firn_projections_times SET micros = micros - 1000000",

@@ -3,7 +3,7 @@
 import type { FirnWarning } from "../warnings.js";
 import { describe } from "./database.js";
 import type { Plan } from "./definition.js";
-import { Moved } from "./errors.js";
+import { Moved, ProjectionError } from "./errors.js";
 import { namesOf, type Sets, type TableSet } from "./sets.js";
 
 const switchPauseMs = 2000; // new readers wait behind a switch that waits, so they then get as long
@@ -44,7 +44,7 @@ export class Replacement {
       this.paused = undefined;
       return true;
     } catch (error) {
-      if (error instanceof Moved) throw error;
+      if (error instanceof Moved || error instanceof ProjectionError) throw error;
       this.#blocked(`has caught up, but cannot switch its views to version ${to.version}`, error);
       this.#switchAt = performance.now() + switchPauseMs;
       if (this.paused) await this.#sets.release(this.paused);

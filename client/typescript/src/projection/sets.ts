@@ -7,7 +7,7 @@ import type { Plan, Tables } from "./definition.js";
 import { Moved, ProjectionError, SupersededError } from "./errors.js";
 import type { Page, Stamp } from "./page.js";
 import * as sql from "./statements.js";
-import { show } from "./views.js";
+import { markPolicies, obeyPolicies, show } from "./views.js";
 
 export const noHistory = "00000000-0000-0000-0000-000000000000";
 /** As the run of a set whose checkpoint the store has refused. */
@@ -153,6 +153,7 @@ export class Sets {
           `the setup of projection ${name} has not created the table ${real}; ${remedy}`,
         );
       }
+      if (!inPlace) await markPolicies(tx, created);
       if (state === "serving") await show(tx, [], created);
       return created;
     });
@@ -203,6 +204,8 @@ export class Sets {
   beat(set: TableSet): Promise<TableSet[]> {
     return this.transact(async (tx) => {
       await change(tx, sql.beatSet, this.#name, set.number, this.run);
+      // Row-level security can be enabled at any time.
+      if (set.state === "serving") await obeyPolicies(tx, set, { switches: false });
       return this.#select(tx);
     });
   }

@@ -1,40 +1,44 @@
 // The SQL views through which readers see the table set that serves.
 
 import { sqlState, type Transaction } from "./database.js";
-import { selectGrants } from "./statements.js";
+import { ProjectionError } from "./errors.js";
+import * as sql from "./statements.js";
 
-const otherColumns = "42P16"; // the view cannot be replaced, because its columns would change
-const formerView = "firn_former_view";
+const refused = "FIRN1"; // a block refuses to drop a protection; only an operator can end that
 
-/** Creates the views of a set's tables, in place of the former ones. */
-export async function show(
-  tx: Transaction,
-  former: readonly string[],
-  { tables, number }: { tables: readonly string[]; number: number },
-): Promise<void> {
-  for (const view of former) {
-    if (!tables.includes(view)) await tx.rows(`DROP VIEW IF EXISTS "${view}"`);
-  }
-  for (const view of tables) {
-    const definition = `VIEW "${view}" AS SELECT * FROM ${view}_${number}`;
-    if (former.includes(view)) await replace(tx, view, definition);
-    else await tx.rows(`CREATE ${definition}`);
-  }
+interface Numbered {
+  tables: readonly string[];
+  number: number;
 }
 
-/** A view that is replaced keeps its privileges. One whose columns change gets a copy of them. */
-async function replace(tx: Transaction, view: string, definition: string): Promise<void> {
-  await tx.rows("SAVEPOINT firn_view");
-  try {
-    await tx.rows(`CREATE OR REPLACE ${definition}`);
-    return;
-  } catch (error) {
-    if (sqlState(error) !== otherColumns) throw error;
+/** Creates the views of a set's tables, in place of the former ones. */
+export async function show(tx: Transaction, former: readonly string[], set: Numbered) {
+  for (const view of former) {
+    if (!set.tables.includes(view)) await tx.rows(`DROP VIEW IF EXISTS "${view}"`);
   }
-  await tx.rows("ROLLBACK TO SAVEPOINT firn_view");
-  await tx.rows(`ALTER VIEW "${view}" RENAME TO ${formerView}`);
-  await tx.rows(`CREATE ${definition}`);
-  const grants = await tx.rows(selectGrants, formerView, `"${view}"`);
-  for (const [grant] of grants) await tx.rows(String(grant));
-  await tx.rows(`DROP VIEW ${formerView}`);
+  for (const view of set.tables) {
+    if (former.includes(view)) await run(tx, sql.replaceView.replaceAll("{view}", view), set);
+    else await tx.rows(`CREATE VIEW "${view}" AS SELECT * FROM ${view}_${set.number}`);
+  }
+  await obeyPolicies(tx, set, { switches: true });
+}
+
+export function markPolicies(tx: Transaction, set: Numbered): Promise<void> {
+  return run(tx, sql.markPolicies, set);
+}
+
+export function obeyPolicies(tx: Transaction, set: Numbered, { switches }: { switches: boolean }) {
+  return run(tx, sql.obeyPolicies.replaceAll("{switches}", String(switches)), set);
+}
+
+/** Runs a block. Names of tables need no escaping. */
+async function run(tx: Transaction, block: string, { tables, number }: Numbered): Promise<void> {
+  try {
+    await tx.rows(
+      block.replaceAll("{tables}", tables.join(" ")).replaceAll("{number}", `${number}`),
+    );
+  } catch (cause) {
+    if (sqlState(cause) !== refused) throw cause;
+    throw new ProjectionError((cause as Error).message, { cause });
+  }
 }

@@ -7,7 +7,7 @@ from typing import Any
 
 from .._session import log
 from ._definition import Projection
-from ._errors import Moved
+from ._errors import Moved, ProjectionError
 from ._sets import BUILDING, RETIRED, Sets, TableSet
 from ._transaction import describe
 
@@ -41,7 +41,7 @@ class Replacement:
         try:
             if not await self._sets.serve(to, up_to):
                 return False
-        except Moved:
+        except Moved, ProjectionError:
             raise
         except Exception as error:
             self._warn(f"has caught up, but cannot switch its views to version {to.version} yet", error)

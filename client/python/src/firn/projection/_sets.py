@@ -14,7 +14,7 @@ from ._definition import Projection, Tables
 from ._errors import Moved, ProjectionError, SupersededError
 from ._page import Page, Stamp
 from ._transaction import Begin, Transaction
-from ._views import show
+from ._views import mark_policies, obey_policies, show
 
 BUILDING, SERVING, RETIRED, IN_PLACE = "building", "serving", "retired", "in-place"
 NO_HISTORY = str(UUID(int=0))
@@ -139,6 +139,8 @@ class Sets:
                         f"the setup of projection {self._name} has not created the table {real};"
                         f" {remedy or 'create it there or in a migration, in the current schema'}"
                     )
+            if state != IN_PLACE:
+                await mark_policies(tx, new.tables, number)
             if state == SERVING:
                 await show(tx, [], new.tables, number)
         return new
@@ -193,6 +195,8 @@ class Sets:
         """Shows that the run is alive. Returns all sets."""
         async with self.transaction() as tx:
             await _change(tx, sql.BEAT_SET, self._name, one.number, self.run)
+            if one.state == SERVING:  # row-level security can be enabled at any time
+                await obey_policies(tx, one.tables, one.number, switches=False)
             return await self._select(tx)
 
     async def stamp(self, one: TableSet) -> Stamp | None:

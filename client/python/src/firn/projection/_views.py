@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import _statements as sql
+from ._errors import ProjectionError
 from ._transaction import Transaction, sqlstate
 
-_OTHER_COLUMNS = "42P16"  # the view cannot be replaced, because its columns would change
-_FORMER = "firn_former_view"
+_REFUSED = "FIRN1"  # a block refuses to drop a protection; only an operator can end that
 
 
 async def show(tx: Transaction[Any], former: Sequence[str], tables: Sequence[str], number: int) -> None:
@@ -16,26 +16,28 @@ async def show(tx: Transaction[Any], former: Sequence[str], tables: Sequence[str
         if not tx.postgres or view not in tables:
             await tx.execute(f'DROP VIEW IF EXISTS "{view}"')
     for view in tables:
-        definition = f'VIEW "{view}" AS SELECT * FROM {view}_{number}'
         if tx.postgres and view in former:
-            await _replace(tx, view, definition)
+            await _run(tx, sql.REPLACE_VIEW.replace("{view}", view), tables, number)
         else:
-            await tx.execute(f"CREATE {definition}")
+            await tx.execute(f'CREATE VIEW "{view}" AS SELECT * FROM {view}_{number}')
+    await obey_policies(tx, tables, number, switches=True)
 
 
-async def _replace(tx: Transaction[Any], view: str, definition: str) -> None:
-    """A view that is replaced keeps its privileges. One whose columns change gets a copy of them."""
-    await tx.execute("SAVEPOINT firn_view")
-    try:
-        await tx.execute(f"CREATE OR REPLACE {definition}")
-    except Exception as error:
-        if sqlstate(error) != _OTHER_COLUMNS:
-            raise
-    else:
+async def mark_policies(tx: Transaction[Any], tables: Sequence[str], number: int) -> None:
+    await _run(tx, sql.MARK_POLICIES, tables, number)
+
+
+async def obey_policies(tx: Transaction[Any], tables: Sequence[str], number: int, *, switches: bool) -> None:
+    await _run(tx, sql.OBEY_POLICIES.replace("{switches}", str(switches)), tables, number)
+
+
+async def _run(tx: Transaction[Any], block: str, tables: Sequence[str], number: int) -> None:
+    """Runs a block, if the database is PostgreSQL. Names of tables need no escaping."""
+    if not tx.postgres:
         return
-    await tx.execute("ROLLBACK TO SAVEPOINT firn_view")
-    await tx.execute(f'ALTER VIEW "{view}" RENAME TO {_FORMER}')
-    await tx.execute(f"CREATE {definition}")
-    for (grant,) in (await tx.execute(sql.SELECT_GRANTS, _FORMER, f'"{view}"')).rows:
-        await tx.execute(grant)
-    await tx.execute(f"DROP VIEW {_FORMER}")
+    try:
+        await tx.execute(block.replace("{tables}", " ".join(tables)).replace("{number}", str(number)))
+    except Exception as error:
+        if sqlstate(error) != _REFUSED:
+            raise
+        raise ProjectionError(str(getattr(error, "orig", error)).partition("\nCONTEXT:")[0]) from error

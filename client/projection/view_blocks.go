@@ -1,0 +1,163 @@
+package projection
+
+// The blocks below run in PostgreSQL, so that the runners of all languages share their logic. A
+// block has no parameters: the runner fills in what is in braces. SQLSTATE FIRN1 is a refusal.
+
+// markPolicies marks the policies that a set's setup has created, with a hash of their definition.
+// The next setup may replace these. All others are an operator's.
+const markPolicies = `DO $$
+DECLARE step text;
+BEGIN
+  FOR step IN SELECT format('COMMENT ON POLICY %I ON %I IS %L', polname, tablename,
+      concat_ws(' ', obj_description(p.oid, 'pg_policy'),
+        'replaceable:' || md5((permissive, roles, cmd, qual, with_check)::text)))
+    FROM unnest(string_to_array('{tables}', ' ')) name
+    JOIN pg_policies ON schemaname = current_schema() AND tablename = name || '_{number}'
+    JOIN pg_policy p ON polrelid = to_regclass(name || '_{number}') AND polname = policyname
+  LOOP EXECUTE step; END LOOP;
+END $$`
+
+// replaceView makes a view show the table of another set, and keeps what an operator has set on the
+// view and the row-level security of its table. CREATE OR REPLACE resets a view's options, and a
+// view whose columns change must be dropped.
+const replaceView = `DO $$
+DECLARE
+  v pg_class; old pg_class; new pg_class; p record;
+  numbered text; plain text; filter text; definition text; step text; steps text[] := '{}';
+  has_policies boolean; is_dropped boolean := false;
+BEGIN
+  SELECT * INTO new FROM pg_class WHERE oid = '{view}_{number}'::regclass;
+  SELECT * INTO v FROM pg_class WHERE relname = '{view}' AND relnamespace = new.relnamespace;
+  IF NOT FOUND THEN CREATE VIEW "{view}" AS SELECT * FROM {view}_{number}; RETURN; END IF;
+  step := format('ALTER VIEW "{view}" OWNER TO %s', v.relowner::regrole);
+  EXECUTE step; /* only takes the lock */
+  SELECT * INTO v FROM pg_class WHERE oid = v.oid;
+  SELECT c.* INTO old FROM pg_rewrite r, pg_depend, pg_class c
+    WHERE ev_class = v.oid AND rulename = '_RETURN' AND classid = r.tableoid AND objid = r.oid
+      AND c.oid = refobjid AND c.relname ~ '^{view}_\d+$';
+  IF FOUND THEN
+    EXECUTE format('CREATE VIEW firn_plain_view AS SELECT * FROM %s', old.oid::regclass);
+    plain := rtrim(pg_get_viewdef('firn_plain_view'::regclass), ';');
+    DROP VIEW firn_plain_view;
+    filter := substring(replace(pg_get_viewdef(v.oid), plain, '') FROM '^(\s+WHERE .*|);$');
+  END IF;
+  IF filter IS NULL THEN
+    RAISE 'the view {view} was redefined, and only a WHERE clause can be kept; move the rest to a view'
+      ' of your own, and define it as SELECT * FROM % again', coalesce(old.relname, 'its table')
+      USING ERRCODE = 'FIRN1';
+  END IF;
+  numbered := format('\m(%s)%s\M', replace('{tables}', ' ', '|'), substring(old.relname FROM '_\d+$'));
+
+  FOR p IN SELECT policyname, 'replaceable:' || md5(rule) AS mark, obj_description(o.oid, 'pg_policy') note,
+      regexp_replace(format('CREATE POLICY %I ON %I AS %s FOR %s TO %s%s%s', policyname, tablename,
+        permissive, cmd, (SELECT string_agg(quote_ident(r), ', ') FROM unnest(roles) r),
+        ' USING (' || qual || ')', ' WITH CHECK (' || with_check || ')'), numbered, '\1_{number}', 'g') copy
+    FROM pg_policies JOIN pg_policy o ON polrelid = old.oid AND polname = policyname,
+      concat((permissive, roles, cmd, qual, with_check)) rule
+    WHERE schemaname = current_schema() AND tablename = old.relname
+      AND regexp_replace(rule, numbered, '\1_{number}', 'g') NOT IN (
+        SELECT (permissive, roles, cmd, qual, with_check)::text FROM pg_policies
+        WHERE schemaname = current_schema() AND tablename = new.relname)
+  LOOP
+    has_policies := EXISTS (SELECT FROM pg_policy WHERE polrelid = new.oid);
+    CONTINUE WHEN (has_policies OR new.relrowsecurity) AND strpos(p.note, p.mark) > 0;
+    IF has_policies THEN
+      RAISE 'the policy % of % is not among those of {view}_{number}; to keep it, run %; to do without it,'
+        ' run COMMENT ON POLICY % ON % IS %', p.policyname, old.relname, p.copy, quote_ident(p.policyname),
+        old.relname, quote_literal(p.mark) USING ERRCODE = 'FIRN1';
+    END IF;
+    steps := steps || p.copy;
+  END LOOP;
+  steps := steps || ARRAY(SELECT format('ALTER TABLE {view}_{number} %s ROW LEVEL SECURITY', verb)
+    FROM (VALUES ('ENABLE', old.relrowsecurity), ('FORCE', old.relforcerowsecurity)) f (verb, is_set)
+    WHERE is_set);
+
+  definition := format('CREATE OR REPLACE VIEW "{view}" %s AS SELECT * FROM {view}_{number} %s',
+    'WITH (' || array_to_string(v.reloptions, ', ') || ')',
+    regexp_replace(filter, numbered, '\1_{number}', 'g'));
+  step := definition;
+  BEGIN EXECUTE step; EXCEPTION WHEN invalid_table_definition THEN is_dropped := true; END;
+
+  steps := steps || ARRAY(
+    WITH columns AS (
+      SELECT attrelid, attnum, attname, attacl FROM pg_attribute WHERE attrelid IN (v.oid, old.oid)
+        AND attname IN (SELECT attname FROM pg_attribute WHERE attrelid = new.oid AND NOT attisdropped)),
+    parts AS (
+      SELECT tableoid AS class, oid AS id, 0 AS sub, format('VIEW %I', relname) AS part
+        FROM pg_class WHERE oid = v.oid
+      UNION SELECT 'pg_class'::regclass, v.oid, attnum, format('COLUMN "{view}".%I', attname)
+        FROM columns WHERE attrelid = v.oid
+      UNION SELECT tableoid, oid, 0, format('TRIGGER %I ON "{view}"', tgname)
+        FROM pg_trigger WHERE tgrelid = v.oid
+      UNION SELECT tableoid, oid, 0, format('RULE %I ON "{view}"', rulename)
+        FROM pg_rewrite WHERE ev_class = v.oid),
+    grants AS (
+      SELECT c.oid, format('GRANT %s %s ON %I TO %s %s', privilege_type, list,
+        CASE c.oid WHEN v.oid THEN v.relname ELSE new.relname END,
+        coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'),
+        CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END) AS statement
+      FROM pg_class c, LATERAL (SELECT '' AS list, coalesce(relacl, acldefault('r', relowner)) AS acl
+        UNION ALL SELECT format('(%I)', attname), attacl FROM columns WHERE attrelid = c.oid) a,
+        aclexplode(acl)
+      WHERE c.oid IN (v.oid, old.oid))
+    SELECT statement FROM (
+      SELECT 1, 'DROP VIEW "{view}"' UNION SELECT 2, definition
+      UNION SELECT 3, format('ALTER VIEW "{view}" OWNER TO %s', v.relowner::regrole)
+      UNION SELECT 4, pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = v.oid
+      UNION SELECT 4, format('ALTER VIEW "{view}" ALTER %I SET DEFAULT %s', attname,
+        pg_get_expr(adbin, adrelid)) FROM columns JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+        WHERE attrelid = v.oid
+      UNION SELECT 6, format('COMMENT ON %s IS %L', part, description)
+        FROM parts JOIN pg_description ON (classoid, objoid, objsubid) = (class, id, sub)
+      UNION SELECT 6, format('SECURITY LABEL FOR %I ON %s IS %L', provider, part, label)
+        FROM parts JOIN pg_seclabel ON (classoid, objoid, objsubid) = (class, id, sub)
+      UNION SELECT 7, format('REVOKE ALL ON "{view}" FROM PUBLIC, %s', role::regrole)
+        FROM (SELECT grantee FROM pg_default_acl, aclexplode(defaclacl) UNION SELECT v.relowner) r (role)
+        WHERE role <> 0
+      UNION SELECT 8, statement FROM grants WHERE oid = v.oid
+      UNION SELECT 5, regexp_replace('CREATE OR REPLACE' || substr(pg_get_ruledef(oid), 7),
+        numbered, '\1_{number}', 'g') FROM pg_rewrite WHERE ev_class = v.oid AND rulename <> '_RETURN'
+      UNION SELECT 9, statement FROM grants WHERE oid = old.oid
+        AND (concat(v.reloptions) ~ 'security_invoker' OR v.relowner <> new.relowner)
+    ) s (turn, statement) WHERE is_dropped OR turn IN (5, 9) ORDER BY turn);
+  FOREACH step IN ARRAY steps LOOP EXECUTE step; END LOOP;
+EXCEPTION WHEN syntax_error_or_access_rule_violation OR feature_not_supported THEN
+  RAISE 'cannot keep what was set on {view} or its table, because % fails: %; correct or remove that'
+    ' setting, or give the runner''s role the privilege', step, SQLERRM USING ERRCODE = 'FIRN1';
+END $$`
+
+// obeyPolicies makes the views of tables with row-level security read with their readers'
+// privileges, unless an operator has set that option, or the policies bind the view's owner.
+const obeyPolicies = `DO $$
+DECLARE v record; reader record;
+BEGIN
+  FOR v IN SELECT w.oid, w.relname, w.relacl, t.oid::regclass AS source,
+      w.relnatts = t.relnatts AND pg_get_viewdef(w.oid) ~ '^[\w\s.,"]+ FROM \w+;$' AS is_plain
+    FROM unnest(string_to_array('{tables}', ' ')) name
+    JOIN pg_class t ON t.oid = to_regclass(name || '_{number}') AND t.relrowsecurity
+    JOIN pg_class w ON w.relname = name AND w.relnamespace = t.relnamespace
+    JOIN pg_roles r ON r.oid = w.relowner AND (rolbypassrls OR pg_has_role(r.oid, t.relowner, 'USAGE'))
+    WHERE concat(w.reloptions) !~ 'security_invoker'
+  LOOP
+    IF current_setting('server_version_num')::integer < 150000 THEN
+      RAISE 'the view % would bypass the row-level security of %; upgrade to PostgreSQL 15 or later',
+        v.relname, v.source USING ERRCODE = 'FIRN1';
+    END IF;
+    EXECUTE format('ALTER VIEW %I SET (security_invoker = true)', v.relname);
+    FOR reader IN SELECT is_whole, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS name
+      FROM (SELECT v.is_plain, v.relacl UNION ALL SELECT false, attacl FROM pg_attribute
+        WHERE attrelid = v.oid) a (is_whole, acl), aclexplode(acl)
+      WHERE privilege_type = 'SELECT' AND NOT has_table_privilege(grantee, v.source, 'SELECT')
+    LOOP
+      IF reader.is_whole THEN
+        EXECUTE format('GRANT SELECT ON %s TO %s', v.source, reader.name);
+      ELSIF {switches} THEN
+        RAISE 'to obey row-level security, % needs its readers to read all of %; if % may, run GRANT SELECT'
+          ' ON % TO %', v.relname, v.source, reader.name, v.source, reader.name USING ERRCODE = 'FIRN1';
+      END IF;
+    END LOOP;
+  END LOOP;
+EXCEPTION WHEN insufficient_privilege THEN
+  RAISE 'the view % bypasses the row-level security of %; as its owner, run ALTER VIEW % SET'
+    ' (security_invoker = true)', v.relname, v.source, quote_ident(v.relname) USING ERRCODE = 'FIRN1';
+END $$`
