@@ -25,8 +25,8 @@ type Client struct {
 
 	cluster atomic.Pointer[firn.ID] // never nil; see cluster.go
 
-	histories atomic.Pointer[histories] // never nil; see survey.go
-	actedOn   atomic.Pointer[lineage]   // never nil; see leaveOtherHistories
+	histories *histories              // read-only; see survey.go
+	actedOn   atomic.Pointer[lineage] // never nil; see leaveOtherHistories
 
 	leader atomic.Pointer[target] // where the leader was last known to be; nil: unknown
 	turn   atomic.Uint32          // which address to ask first while the leader is unknown
@@ -81,7 +81,7 @@ func newClient(lifetime context.Context, addresses []string, o Options) *Client 
 	c := &Client{o: o, addresses: addresses, nodes: make(map[string]*node), recheck: make(chan struct{}, 1)}
 	c.ctx, c.cancel = context.WithCancel(lifetime)
 	c.cluster.Store(new(o.ClusterID))
-	c.histories.Store(newHistories())
+	c.histories = newHistories()
 	c.actedOn.Store(c.lineage())
 	return c
 }

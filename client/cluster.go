@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
 )
 
 // An address is no identity: another cluster's node can take it over. So the client keeps the
-// id of its cluster, and sends calls only over connections whose node has shown that id.
+// id of its cluster, and sends calls only over connections whose node has shown that id. It never
+// moves to another cluster, whose streams would accept what belongs in its own.
 
 // otherCluster says that an address leads to another cluster. It is no node's answer to a call.
 type otherCluster struct {
@@ -21,14 +21,11 @@ type otherCluster struct {
 }
 
 func (e *otherCluster) Error() string {
-	return fmt.Sprintf("it belongs to %s, not to cluster %v", clusterName(e.found), e.own)
-}
-
-func clusterName(id firn.ID) string {
-	if id.IsZero() {
-		return "another cluster"
+	found := "another cluster"
+	if !e.found.IsZero() {
+		found = "cluster " + e.found.String()
 	}
-	return "cluster " + id.String()
+	return fmt.Sprintf("it belongs to %s, not to cluster %v; correct the address, or to use that cluster, restart the program with its id or with none", found, e.own)
 }
 
 var errClusterUnknown = errors.New("it does not know its cluster yet")
@@ -66,8 +63,7 @@ func (c *Client) adopt(found firn.ID) {
 	}
 }
 
-// joinCluster returns an error unless a call may use the connection. A call never spans two
-// clusters, because the positions, tokens and outcomes of one mean nothing in the other.
+// joinCluster returns an error unless a call may use the connection.
 func (t *tries) joinCluster(ctx context.Context, conn *conn) error {
 	c := t.client
 	if conn.store.Load().cluster.IsZero() && !c.ClusterID().IsZero() {
@@ -81,17 +77,9 @@ func (t *tries) joinCluster(ctx context.Context, conn *conn) error {
 		return err
 	case found.IsZero() && !c.ClusterID().IsZero() && !t.inspects:
 		return errClusterUnknown
-	case found.IsZero():
-		return nil
-	case !t.began.cluster.IsZero() && t.began.cluster != found:
-		return errMoved(t.began.cluster, found)
 	}
 	t.began.cluster = found
 	return nil
-}
-
-func errMoved(from, to firn.ID) error {
-	return firn.Errorf(firn.ErrOtherHistory, "the call began in cluster %v, but all addresses have switched to cluster %v; retry it if that is intended", from, to)
 }
 
 // chooseCluster takes the cluster that most of the given addresses show, or among equals the
@@ -132,65 +120,27 @@ func mostFrequent(ids []firn.ID) (best firn.ID, count int) {
 	return best, count
 }
 
-// followIfReplaced moves the client to another cluster if every given address shows one, and no
-// known member shows its own. An address that is down shows nothing.
-func (c *Client) followIfReplaced(ctx context.Context) {
-	own := c.cluster.Load()
-	mayBeOwn := func(address string) bool { return !errors.As(c.node(address).failure(), new(*otherCluster)) }
-	if !c.o.ClusterID.IsZero() || slices.ContainsFunc(c.addresses, mayBeOwn) {
-		return
+// confirmCluster returns an error if a token must not go to an address. Only a certificate could
+// vouch for one that the caller has not given, and appends need the leader's. So without TLS, a
+// handshake without the token first makes sure that the node belongs to the client's cluster.
+func (c *Client) confirmCluster(address string) error {
+	if c.o.TLS != nil || c.isGiven(address) || c.likelyCluster().IsZero() {
+		return nil
 	}
-	shown, replaced := c.surveyClusters(ctx, *own)
-	if !replaced || ctx.Err() != nil {
-		return
+	conn, err := c.openInTime(address, wire.ClusterCheck, "")
+	switch {
+	case errors.As(err, new(*refusedHello)):
+		return nil
+	case isTokenRefusal(err):
+		return errClusterUnknown
+	case err != nil:
+		return err
 	}
-	next, _ := mostFrequent(shown)
-	if !c.cluster.CompareAndSwap(own, &next) {
-		return
+	conn.fail(errLeft)
+	if conn.store.Load().cluster.IsZero() {
+		return errClusterUnknown
 	}
-	c.histories.Store(newHistories())
-	c.members.Store(nil)
-	c.leader.Store(nil)
-	c.mu.Lock()
-	c.leaders = nil
-	c.mu.Unlock()
-	for _, address := range c.addresses {
-		c.node(address).forgetFailure()
-	}
-	c.o.Warn(fmt.Sprintf("all addresses lead to %s, and none to cluster %v, so the client switches clusters; set an expected cluster id to prevent this", clusterName(next), *own))
-}
-
-// surveyClusters asks all addresses again, since what they showed earlier may be outdated. It returns
-// the clusters at the given addresses, and whether they have replaced the client's own.
-func (c *Client) surveyClusters(ctx context.Context, own firn.ID) (shown []firn.ID, replaced bool) {
-	ctx, cancel := context.WithTimeout(ctx, min(c.o.DialTimeout, c.o.Timeout/2))
-	defer cancel()
-	var asking sync.WaitGroup
-	var stays atomic.Bool
-	stay := func() {
-		stays.Store(true)
-		cancel()
-	}
-	shown = make([]firn.ID, len(c.addresses))
-	for at, address := range c.addresses {
-		asking.Go(func() {
-			_, err := c.node(address).connect(ctx)
-			if other, ok := errors.AsType[*otherCluster](err); ok && other.own == own {
-				shown[at] = other.found
-			} else {
-				stay()
-			}
-		})
-	}
-	for _, m := range c.knownMembers() {
-		asking.Go(func() {
-			if conn, err := c.node(m.address).connect(ctx); err == nil && conn.store.Load().cluster == own {
-				stay()
-			}
-		})
-	}
-	asking.Wait()
-	return shown, !stays.Load()
+	return nil
 }
 
 // warnOfOtherCluster warns if err says that a given address leads to another cluster, once for
@@ -201,6 +151,6 @@ func (n *node) warnOfOtherCluster(err error) {
 		return
 	}
 	if before := n.warned.Swap(other); before == nil || *before != *other {
-		n.client.o.Warn(fmt.Sprintf("%s is not used: %v; check the address", n.address, other))
+		n.client.o.Warn(fmt.Sprintf("%s is not used: %v", n.address, other))
 	}
 }

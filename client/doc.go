@@ -32,11 +32,9 @@
 // # Staying with one cluster
 //
 // The client uses only nodes that show the id of its cluster: [Options].ClusterID, or
-// else the id that most addresses showed to [Dial]. A restore keeps that id. Without
-// ClusterID, the client follows with a warning if all given addresses show another
-// cluster and no member shows its own, as when a test makes its store again. Calls
-// that have begun do not follow: subscriptions, consumers, watches and reads end with
-// firn.ErrOtherHistory, and a change that got no answer with firn.ErrUnknown.
+// else the id that most addresses showed to [Dial]. A restore keeps that id. While all
+// addresses lead to another cluster, calls fail with firn.ErrUnavailable, as in an outage.
+// A test that makes its store again needs a new client.
 //
 // # Retries
 //

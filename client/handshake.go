@@ -15,10 +15,10 @@ import (
 )
 
 // openInTime is open within Options.DialTimeout.
-func (c *Client) openInTime(address, token string) (*conn, error) {
+func (c *Client) openInTime(address, name, token string) (*conn, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, c.o.DialTimeout)
 	defer cancel()
-	conn, err := open(ctx, c, address, token)
+	conn, err := open(ctx, c, address, name, token)
 	if err != nil && c.ctx.Err() == nil && ctx.Err() != nil {
 		err = fmt.Errorf("no response within %v: %w", c.o.DialTimeout, err)
 	}
@@ -26,7 +26,7 @@ func (c *Client) openInTime(address, token string) (*conn, error) {
 }
 
 // open dials an address and does the handshake.
-func open(ctx context.Context, client *Client, address, token string) (*conn, error) {
+func open(ctx context.Context, client *Client, address, name, token string) (*conn, error) {
 	o := &client.o
 	nc, err := o.Dial(ctx, address)
 	if err != nil {
@@ -42,7 +42,7 @@ func open(ctx context.Context, client *Client, address, token string) (*conn, er
 		client: client, address: address, token: token, nc: nc,
 		calls: make(map[uint64]receiver), done: make(chan struct{}),
 	}
-	err = c.handshake(ctx)
+	err = c.handshake(ctx, name)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -80,7 +80,7 @@ type refusedHello struct {
 
 func (e *refusedHello) Unwrap() error { return e.error }
 
-func (c *conn) handshake(ctx context.Context) error {
+func (c *conn) handshake(ctx context.Context, name string) error {
 	o := &c.client.o
 	if err := c.secure(ctx); err != nil {
 		return err
@@ -90,7 +90,7 @@ func (c *conn) handshake(ctx context.Context) error {
 	expected := c.client.likelyCluster()
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
 		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
-		Token: c.token, Client: o.Name, Cluster: expected,
+		Token: c.token, Client: name, Cluster: expected,
 	})
 	asked := time.Now()
 	if _, err := c.nc.Write(hello); err != nil {

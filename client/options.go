@@ -21,12 +21,12 @@ type Options struct {
 	TLS   *tls.Config // nil: no TLS; without a ServerName, that of the address is used
 
 	// ClusterID is the id of the cluster to use, which "firn status" shows. Zero: the client
-	// stays with the cluster that it finds, unless all its addresses lead to another one.
+	// stays with the cluster that it finds first.
 	ClusterID firn.ID
 
-	// Warn is told when an address leads to another cluster, when the client follows its addresses
-	// there, and when they show two histories. It is also told of each type in a condition that looks
-	// misspelt. It may be called by several goroutines. nil: [slog.Warn].
+	// Warn is told when an address leads to another cluster, and when the addresses show two
+	// histories. It is also told of each type in a condition that looks misspelt. It may be called
+	// by several goroutines. nil: [slog.Warn].
 	Warn func(message string)
 
 	// SkipTypeCheck keeps the client from asking whether the types in conditions are misspelt.

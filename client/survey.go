@@ -51,7 +51,7 @@ type conflictError struct{ error }
 
 func (e conflictError) Unwrap() error { return e.error }
 
-func (c *Client) lineage() *lineage { return c.histories.Load().choice.Load() }
+func (c *Client) lineage() *lineage { return c.histories.choice.Load() }
 
 // usesHistory reports whether a history is the client's, or one of the two is unknown.
 func (c *Client) usesHistory(history firn.ID) bool {
@@ -61,7 +61,7 @@ func (c *Client) usesHistory(history firn.ID) bool {
 
 // noteHistory takes what the node at an address has shown. A client without a history adopts it.
 func (c *Client) noteHistory(address string, history firn.ID) {
-	h := c.histories.Load()
+	h := c.histories
 	switch choice := h.choice.Load(); {
 	case history.IsZero() || history == choice.own:
 	case choice.own.IsZero():
@@ -84,7 +84,7 @@ func (t *tries) joinHistory(ctx context.Context, conn *conn) error {
 	if t.pinned == "" || c.isGiven(t.address) {
 		c.noteHistory(t.address, found)
 	}
-	mayChange := c.histories.Load().doubt.Load() || !c.usesHistory(found) && c.isSurveyDue()
+	mayChange := c.histories.doubt.Load() || !c.usesHistory(found) && c.isSurveyDue()
 	if mayChange && t.pinned == "" {
 		select {
 		case <-c.startSurvey():
@@ -123,7 +123,7 @@ func (c *Client) watchHistories() {
 
 // isSurveyDue is false for a client whose only address shows its history.
 func (c *Client) isSurveyDue() bool {
-	h := c.histories.Load()
+	h := c.histories
 	hasOthers := len(c.addresses) > 1 || c.storeOfConnection(c.addresses[0]) == nil // it may be using a member
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -133,7 +133,7 @@ func (c *Client) isSurveyDue() bool {
 
 // startSurvey starts a survey unless one is running. The channel is closed when it has ended.
 func (c *Client) startSurvey() <-chan struct{} {
-	h := c.histories.Load()
+	h := c.histories
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.running != nil {
@@ -167,7 +167,7 @@ type pollAnswer struct {
 // askGiven spares an address that is connected a handshake. Unless there is doubt, it does the same
 // for a member that the cluster reports as up: no other node can be listening there.
 func (c *Client) askGiven() *poll {
-	h := c.histories.Load()
+	h := c.histories
 	isCalm := !h.doubt.Load() && !h.mismatch.Load()
 	return c.startPoll(c.addresses, func(address string) *store {
 		if s := c.storeOfConnection(address); s != nil && !s.cluster.IsZero() {
@@ -255,7 +255,7 @@ func (c *Client) firstSurvey(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit/2)
 	defer cancel()
-	h, p := c.histories.Load(), c.startPoll(c.addresses, c.storeOfConnection)
+	h, p := c.histories, c.startPoll(c.addresses, c.storeOfConnection)
 	began := time.Now()
 	if c.o.ClusterID.IsZero() {
 		c.chooseCluster(ctx, p)
@@ -311,7 +311,7 @@ func (c *Client) decideHistory(h *histories, p *poll) {
 		members.await(c.ctx, surveyLimit, nil)
 		shown = append(shown, slices.DeleteFunc(members.sightings(cluster), func(s sighting) bool { return s.history != own })...)
 	}
-	if c.ctx.Err() == nil && c.histories.Load() == h { // else the answers are incomplete, or another cluster's
+	if c.ctx.Err() == nil { // else the answers are incomplete
 		c.applySurvey(h, shown)
 	}
 }

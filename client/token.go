@@ -101,7 +101,12 @@ func (c *Client) openWithToken(address string) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, refusal := c.openInTime(address, token)
+	if token != "" {
+		if err := c.confirmCluster(address); err != nil {
+			return nil, err
+		}
+	}
+	conn, refusal := c.openInTime(address, c.o.Name, token)
 	if fresh || !isTokenRefusal(refusal) {
 		return conn, refusal
 	}
@@ -113,7 +118,7 @@ func (c *Client) openWithToken(address string) (*conn, error) {
 	if renewed == token {
 		return nil, refusal
 	}
-	return c.openInTime(address, renewed)
+	return c.openInTime(address, c.o.Name, renewed)
 }
 
 func isTokenRefusal(err error) bool { return answered(err) && errors.Is(err, firn.ErrUnauthenticated) }

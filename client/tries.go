@@ -135,9 +135,6 @@ func (t *tries) connect(ctx context.Context) (*conn, error) {
 		err = t.joinHistory(ctx, conn)
 	}
 	if err != nil {
-		if t.pinned == "" && errors.As(err, new(*otherCluster)) {
-			t.client.followIfReplaced(ctx)
-		}
 		return nil, err
 	}
 	t.conn, t.store = conn, *conn.store.Load()

@@ -33,7 +33,7 @@ func (c *Client) asUser(token string, source func(context.Context) (string, erro
 	o.Token, o.TokenSource = token, source
 	other := newClient(c.ctx, c.addresses, o)
 	other.cluster.Store(c.cluster.Load())
-	other.histories.Store(c.histories.Load())
+	other.histories = c.histories
 	other.actedOn.Store(c.actedOn.Load())
 	other.members.Store(c.members.Load())
 	other.leader.Store(c.leader.Load())

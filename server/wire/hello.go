@@ -95,3 +95,7 @@ func (m *Welcome) fields(c *codec) {
 	c.duration(&m.KeepAlive)
 	c.end(later)
 }
+
+// ClusterCheck, as the name of a client, only asks whether the node belongs to the cluster that the
+// [Hello] expects. The node refuses it as it refuses a wrong token.
+const ClusterCheck = "firn cluster check"

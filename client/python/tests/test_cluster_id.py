@@ -133,19 +133,31 @@ def test_an_address_that_is_down_shows_no_cluster() -> None:
     assert network.appended == [OURS]
 
 
-def test_it_follows_all_addresses_unless_an_id_is_given() -> None:
+@pytest.mark.parametrize("cluster_id", [None, UUID(OURS)], ids=["found", "given"])
+def test_it_never_moves_to_another_cluster(cluster_id: UUID | None) -> None:
     network = Network({"a": Node(OURS), "b": Node(OURS)})
-    free, bound = network.client("a", "b"), network.client("a", "b", cluster_id=UUID(OURS), timeout=0.5)
-    following = free.follow()
-    next(following)
+    db = network.client("a", "b", cluster_id=cluster_id, timeout=0.5)
+    db.append(EVENT)
     network.nodes = {"a": Node(OTHER), "b": Node(OTHER)}
-    with pytest.raises(firn.UnavailableError, match=OTHER):
-        bound.append(EVENT)
-    with pytest.warns(firn.FirnWarning, match="switched clusters"):
-        free.append(EVENT)
-    assert network.appended == [OTHER]
-    with pytest.raises(firn.OtherHistoryError):
-        next(following)
+    with pytest.raises(firn.UnavailableError, match=f"{OTHER}.*restart the program"):
+        db.append(EVENT)
+    network.nodes["b"] = Node(OURS)
+    db.append(EVENT)
+    assert network.appended == [OURS, OURS]
+
+
+def test_a_discovered_address_gets_no_token_without_tls() -> None:
+    class Watched(Network):
+        def answer(self, request: httpx.Request) -> httpx.Response:
+            assert request.url.host == "a" or "Authorization" not in request.headers
+            return super().answer(request)
+
+    network = Watched({"a": Node(OURS)})
+    db = network.client("a", timeout=0.5).with_token("secret")
+    db.head()
+    network.nodes = {"b": Node(OTHER, has_users=True)}
+    with pytest.raises(firn.UnavailableError, match="without TLS"):
+        db.append(EVENT)
 
 
 def test_an_unanswered_append_does_not_follow() -> None:
@@ -158,8 +170,8 @@ def test_an_unanswered_append_does_not_follow() -> None:
             return response
 
     network = Losing({"a": Node(OURS)})
-    with pytest.warns(firn.FirnWarning), pytest.raises(firn.UnknownError):
-        network.client("a").append(EVENT)
+    with pytest.raises(firn.UnknownError):
+        network.client("a", timeout=0.5).append(EVENT)
     assert network.appended == [OURS]
 
 

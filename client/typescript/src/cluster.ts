@@ -38,11 +38,6 @@ export interface Shown {
 /** Asks one node for `/v1/cluster`, and may name a store to it. */
 export type Probe = (address: string, withToken: boolean, store?: Store) => Promise<Shown>;
 
-/** The address leads to another cluster. */
-export class OtherCluster extends UnavailableError {
-  override name = "UnavailableError";
-}
-
 const hidden = "other"; // the header of another cluster's node that does not know the caller
 const zero = "00000000-0000-0000-0000-000000000000";
 
@@ -67,7 +62,6 @@ export function expectedId(given: string | null | undefined): string | undefined
 export class Cluster {
   id: string | undefined;
   readonly #given: string[];
-  readonly #expected: boolean;
   readonly #warn: (warning: FirnWarning) => void;
   /** The addresses that last showed another cluster. */
   readonly #others = new Map<string, string>();
@@ -79,23 +73,23 @@ export class Cluster {
   ) {
     this.id = expected;
     this.#given = [...new Set(given)];
-    this.#expected = expected !== undefined;
     this.#warn = warn;
   }
 
   /** Returns an error if an address shows another cluster. A client without one takes this. */
-  admit(address: string, id: string): OtherCluster | undefined {
+  admit(address: string, id: string): UnavailableError | undefined {
     if (id !== hidden) this.id ??= id;
     if (id === this.id) {
       this.#others.delete(address);
       return undefined;
     }
-    const reason = `it belongs to ${other(id)}, not to cluster ${this.id}`;
+    const other = id === hidden ? "another cluster" : `another cluster (${id})`;
+    const reason = `it belongs to ${other}, not to cluster ${this.id}; correct the address, or to use that cluster, restart the program with its id or with none`;
     const isNews = this.#others.get(address) !== id && this.#given.includes(address);
     this.#others.set(address, id);
-    const message = `${address} is not used: ${reason}; check the address`;
-    if (isNews) this.#warn({ kind: "other_cluster", message });
-    return new OtherCluster(reason);
+    const message = `${address} is not used: ${reason}`;
+    if (isNews) this.#warn({ kind: "unused_address", message });
+    return new UnavailableError(reason);
   }
 
   /**
@@ -106,41 +100,4 @@ export class Cluster {
     this.id ??= mostFrequent([...answers.values()].map(({ id }) => id));
     for (const [address, { id }] of answers) if (id) this.admit(address, id);
   }
-
-  /**
-   * Moves to another cluster if every given address shows one, and no member may be ours. All are
-   * asked again, since what they showed earlier may be outdated. One that is down shows nothing.
-   */
-  async followIfReplaced(probe: Probe, learned: readonly string[]): Promise<boolean> {
-    const own = this.id;
-    if (this.#expected || !this.#given.every((address) => this.#others.has(address))) return false;
-    const shown = await Promise.all(
-      this.#given.map(async (address) => {
-        const answer = await probe(address, true);
-        return (answer.status === 401 ? await probe(address, true, { cluster: own }) : answer).id;
-      }),
-    );
-    if (shown.some((id) => id === undefined || id === own)) return false;
-    const successor = mostFrequent(shown.filter((id) => id !== hidden));
-    const members = learned.filter((address) => !this.#given.includes(address));
-    const doubts = await Promise.all(members.map((m) => this.#mayBeOwn(probe, m, successor)));
-    if (doubts.includes(true) || this.id !== own) return false;
-    this.id = successor;
-    this.#others.clear();
-    const message = `all addresses lead to ${other(successor)}, and none to cluster ${own}, so the client has switched clusters; set clusterId to prevent this`;
-    this.#warn({ kind: "other_cluster", message });
-    return true;
-  }
-
-  /** A learned address gets no token here. A store with users then only confirms an id. */
-  async #mayBeOwn(probe: Probe, address: string, successor: string | undefined): Promise<boolean> {
-    const { status, id } = await probe(address, false);
-    if (status !== 401) return id !== undefined && id === this.id;
-    if (successor === undefined) return true;
-    return (await probe(address, false, { cluster: successor })).id !== successor;
-  }
-}
-
-function other(id: string | undefined): string {
-  return id === undefined || id === hidden ? "another cluster" : `another cluster (${id})`;
 }

@@ -1,12 +1,4 @@
-import {
-  Cluster,
-  knownId,
-  type Members,
-  OtherCluster,
-  type Probe,
-  type Shown,
-  type Store,
-} from "./cluster.js";
+import { Cluster, knownId, type Members, type Probe, type Shown, type Store } from "./cluster.js";
 import { type FirnError, InvalidError, isKind, UnavailableError } from "./errors.js";
 import { Surveys } from "./survey.js";
 import { versionError, versionUnchecked } from "./version.js";
@@ -114,7 +106,7 @@ export class Nodes {
     return this.surveys.runIfDue(probe) ?? learning;
   }
 
-  /** Forgets the nodes of the cluster or history that the client has left. */
+  /** Forgets the nodes of the history that the client has left. */
   moveTo(address: string): void {
     this.#learned = [];
     this.#checked.clear();
@@ -125,27 +117,21 @@ export class Nodes {
 
   /** Moves on to the next node, unless another call has done so. */
   failed(probe: Probe, address: string, error?: FirnError): Promise<void> {
-    if (error instanceof OtherCluster) return this.#leave(probe, address, true);
     // A restored node may answer there next.
     if (!error || error.kind === "unavailable" || error.retry === "same-ids")
       this.#checked.delete(address);
     // The appends of a shared request fail together, and must not each probe the other nodes.
     const leaving = this.#leaving;
     if (leaving?.probe === probe && leaving.address === address) return leaving.done;
-    const done = this.#leave(probe, address, false).finally(() => {
+    const done = this.#leave(probe, address).finally(() => {
       if (this.#leaving?.done === done) this.#leaving = undefined;
     });
     this.#leaving = { probe, address, done };
     return done;
   }
 
-  async #leave(probe: Probe, address: string, isOtherCluster: boolean): Promise<void> {
+  async #leave(probe: Probe, address: string): Promise<void> {
     await this.#learning;
-    if (isOtherCluster && (await this.cluster.followIfReplaced(probe, this.#learned))) {
-      this.surveys.reset();
-      this.moveTo(this.#given[0] ?? address);
-      return;
-    }
     const all = this.all;
     const start = all.indexOf(address) + 1;
     for (const next of [...all.slice(start), ...all.slice(0, start)]) {

@@ -23,7 +23,7 @@ export interface Surveyed {
 }
 
 export class Surveys {
-  lineage = new Lineage();
+  readonly lineage = new Lineage();
   readonly #nodes: Surveyed;
   readonly #given: string[];
   readonly #warn: (warning: FirnWarning) => void;
@@ -40,11 +40,6 @@ export class Surveys {
     this.#nodes = nodes;
     this.#given = [...new Set(nodes.given)];
     this.#warn = warn;
-  }
-
-  reset(): void {
-    this.lineage = new Lineage();
-    this.#askedAt = Number.NEGATIVE_INFINITY;
   }
 
   /** Returns an error if an address shows another history. A client without one takes this. */
@@ -90,7 +85,6 @@ export class Surveys {
     const wasUnknown = cluster.id === undefined;
     const answers = await (isFirst ? this.#askFirst(probe) : this.#askAgain(probe));
     this.#doubt = this.#mismatch = false;
-    if (this.lineage !== lineage) return; // the client has followed its addresses meanwhile
     cluster.choose(answers);
     const isRefused = [...answers.values()].some(({ status }) => status === 401);
     if (wasUnknown && cluster.id && isRefused) return this.#run(probe); // now it can name the cluster

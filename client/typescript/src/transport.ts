@@ -42,7 +42,7 @@ export interface TransportOptions {
   token?: string | TokenFunction;
   /**
    * The only cluster to use; `firn status` shows its id. The default is FIRN_CLUSTER_ID. With null
-   * or neither, the client stays with the cluster that it finds, unless all addresses lead to another.
+   * or neither, the client stays with the cluster that it finds first.
    */
   clusterId?: string | null;
   /** Your own `fetch`, such as one with a client certificate. */
@@ -427,20 +427,14 @@ export class Transport {
     return contentOf(reply) as T;
   }
 
-  /** Binds the operation to the store that a request has named, or else to the client's. */
+  /** Binds the operation to the history that a request has named. */
   #bindTo(named: Store): void {
-    this.#beganIn.cluster ??= named.cluster ?? this.nodes.cluster.id;
     this.#beganIn.history ??= named.history;
   }
 
   /** Throws if the request would go to another store than the operation's earlier ones. */
   #checkBeginning(named: Store): void {
-    const { cluster, history } = this.#beganIn;
-    if (cluster !== undefined && cluster !== named.cluster) {
-      throw new OtherHistoryError(
-        `the call began in cluster ${cluster}, and all addresses lead to another one now; start it again if that is intended`,
-      );
-    }
+    const { history } = this.#beganIn;
     if (history !== undefined && history !== named.history) {
       throw new OtherHistoryError(
         `the call began in history ${history}, but the cluster has history ${named.history} now; it was restored or recovered, so start again, and rebuild any read model of the old history`,

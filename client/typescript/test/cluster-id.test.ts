@@ -129,17 +129,18 @@ test("an address that is down shows no cluster", async () => {
   assert.deepEqual(network.appended, [ours]);
 });
 
-test("a client follows all its addresses, unless it is given an id", async () => {
-  const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
-  const [free, bound] = [network.client("ab"), network.client("ab", { clusterId: ours })];
-  const following = free.follow({});
-  await following.next();
-  network.nodes = { a: { cluster: other }, b: { cluster: other } };
-  await assert.rejects(bound.append("a", events, { timeout: 300 }), { kind: "unavailable" });
-  await free.append("a", events);
-  assert.deepEqual(network.appended, [other]);
-  assert.match(network.warnings.join(), /switched clusters/);
-  await assert.rejects(following.next(), { kind: "other-history" });
+test("a client never moves to another cluster", async () => {
+  for (const clusterId of [undefined, ours]) {
+    const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
+    const firn = network.client("ab", { clusterId });
+    await firn.append("a", events);
+    network.nodes = { a: { cluster: other }, b: { cluster: other } };
+    const refusal = { kind: "unavailable", message: /restart the program/ };
+    await assert.rejects(firn.append("a", events, { timeout: 300 }), refusal);
+    network.nodes.b = { cluster: ours };
+    await firn.append("a", events);
+    assert.deepEqual(network.appended, [ours, ours]);
+  }
 });
 
 test("an unanswered append does not follow", async () => {
@@ -151,7 +152,7 @@ test("an unanswered append does not follow", async () => {
     network.nodes.a = { cluster: other };
     throw failure("ECONNRESET");
   };
-  await assert.rejects(firn.append("a", events), { kind: "unknown" });
+  await assert.rejects(firn.append("a", events, { timeout: 300 }), { kind: "unknown" });
   assert.deepEqual(network.appended, []);
 });
 

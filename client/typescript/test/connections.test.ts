@@ -74,7 +74,7 @@ test("the cluster's header is found among many", async (t) => {
   const firn = new Firn(address, { onWarning: ({ kind }) => warned.abort(kind) });
   await assert.rejects(
     firn.head({ signal: warned.signal }),
-    (reason) => reason === "other_cluster",
+    (reason) => reason === "unused_address",
   );
 });
 

@@ -109,39 +109,46 @@ func TestGivenAddressIsNoIdentity(t *testing.T) {
 	}
 }
 
-func TestClientFollowsAllItsAddresses(t *testing.T) {
+func TestClientNeverMovesToAnotherCluster(t *testing.T) {
 	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
 		c.setMembers("a", "b")
 		c.start("a")
 		c.start("b")
 		free, bound := c.dialWarned("a:7400,b:7400", firn.ID{}), c.dialWarned("a:7400,b:7400", ownCluster)
-		ended := make(chan error, 1)
-		go func() {
-			for _, err := range free.Subscribe(t.Context(), firn.Query{All: true}) {
-				if err != nil {
-					ended <- err
-				}
-			}
-		}()
-		time.Sleep(time.Second)
 		other := firn.Memory()
 		c.replace("a", of(otherCluster, other))
 		c.replace("b", of(otherCluster, other))
-
-		if err := <-ended; !errors.Is(err, firn.ErrOtherHistory) {
-			t.Errorf("the subscription ended with %v", err)
+		for _, db := range []*warnedClient{free, bound} {
+			if err := db.appendOne(t.Context()); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "restart the program") {
+				t.Errorf("got %v", err)
+			}
 		}
-		if err := free.appendOne(t.Context()); err != nil || !free.warned("switches clusters") || free.ClusterID() != otherCluster {
-			t.Errorf("without an id: %v, in cluster %v", err, free.ClusterID())
-		}
-		if err := bound.appendOne(t.Context()); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), otherCluster.String()) {
-			t.Errorf("with an id: %v", err)
-		}
-		wantEvents(t, other, 1)
+		wantEvents(t, other, 0)
+		c.replace("b")
+		c.appendWithin(free.Client, time.Second)
 		_, err := client.Dial(t.Context(), "a:7400", client.Options{Dial: c.network.Host("client").Dial, ClusterID: ownCluster, Warn: func(string) {}})
 		if !errors.Is(err, firn.ErrUnavailable) {
 			t.Errorf("dialing with an id: %v", err)
 		}
+	})
+}
+
+func TestTokenGoesOnlyToMembersOfTheCluster(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		c.setMembers("a", "b", "c")
+		c.start("a")
+		c.start("b", of(otherCluster, firn.Memory()), func(b *tcptest.Backend) {
+			b.OnAuthenticate = func(context.Context) error {
+				t.Error("the client has tried to sign in to another cluster")
+				return nil
+			}
+		})
+		c.start("c")
+		db := dial(t, "a:7400", client.Options{Dial: c.network.Host("client").Dial, Token: "secret"})
+		time.Sleep(3 * time.Second)
+		c.network.Crash("a")
+		time.Sleep(10 * time.Second)
+		c.appendWithin(db, time.Second)
 	})
 }
 

@@ -34,6 +34,9 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	if err := registry.Refusal(c.nc); err != nil && hello.Client != wire.StatusClient {
 		return err
 	}
+	if hello.Client == wire.ClusterCheck { // no attempt to sign in, so it is not logged as one
+		return c.explainRefusal(firn.Errorf(firn.ErrUnauthenticated, "the client has only asked for the cluster"), hello.Cluster)
+	}
 	presented := security.FromConnection(c.nc.LocalAddr(), c.nc.RemoteAddr(), state, hello.Token)
 	c.ctx = c.server.backend.WithCaller(c.ctx, presented)
 	if err := c.server.backend.Authenticate(c.ctx); err != nil {

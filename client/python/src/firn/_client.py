@@ -79,7 +79,7 @@ class Firn:
     called in another thread for the first request, and again when a node refuses its token.
     `timeout` limits each request with all its retries, in seconds.
     With `cluster_id`, or else FIRN_CLUSTER_ID, it uses no other cluster. Otherwise it stays with the
-    cluster that it finds, unless all its addresses lead to another one.
+    cluster that it finds first.
     """
 
     def __init__(

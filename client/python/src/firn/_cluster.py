@@ -16,16 +16,11 @@ from uuid import UUID
 from . import errors
 from ._effects import Operation
 from ._http import Store
-from ._warnings import FirnWarning, warn
 
 log = logging.getLogger("firn")
 
 _HIDDEN = "other"  # the header of another cluster's node that does not know the caller
 _ZERO = str(UUID(int=0))
-
-
-class OtherCluster(errors.UnavailableError):
-    """The address leads to another cluster."""
 
 
 @dataclass(frozen=True)
@@ -70,7 +65,6 @@ class Cluster:
     def __init__(self, given: Sequence[str], expected: str | None) -> None:
         self.id = expected
         self._given = list(dict.fromkeys(given))
-        self._expected = expected is not None
         self._others: dict[str, str] = {}  # the addresses that last showed another cluster
 
     def admit(self, url: str, shown: str) -> None:
@@ -80,11 +74,15 @@ class Cluster:
         if shown == self.id:
             self._others.pop(url, None)
             return
-        message = f"it belongs to {_other(shown)}, not to cluster {self.id}"
+        other = "another cluster" if shown == _HIDDEN else f"another cluster ({shown})"
+        message = (
+            f"it belongs to {other}, not to cluster {self.id}; correct the address,"
+            " or to use that cluster, restart the program with its id or with none"
+        )
         if self._others.get(url) != shown and url in self._given:
-            log.warning("%s is not used: %s; check the address", url, message)
+            log.warning("%s is not used: %s", url, message)
         self._others[url] = shown
-        raise OtherCluster(message)
+        raise errors.UnavailableError(message)
 
     def choose(self, answers: dict[str, Shown]) -> None:
         """Without a cluster, takes the one that most addresses show, or among equals the earliest.
@@ -92,53 +90,8 @@ class Cluster:
         Otherwise one stray node at the first address would get all requests of a new client.
         """
         shown = {url: answer.id for url, answer in answers.items() if answer.id is not None}
-        if self.id is None:
-            self.id = _most_frequent(list(shown.values()))
+        if self.id is None and shown:
+            self.id = Counter(shown.values()).most_common(1)[0][0]
         for url, cluster in shown.items():
-            with suppress(OtherCluster):
+            with suppress(errors.UnavailableError):
                 self.admit(url, cluster)
-
-    def follow_if_replaced(self, probe: Probe, learned: Sequence[str]) -> Operation[bool]:
-        """Moves to another cluster if every given address shows one, and no member may be ours.
-
-        All are asked again, since what they showed earlier may be outdated. One that is down shows nothing.
-        """
-        own = self.id
-        if self._expected or not all(url in self._others for url in self._given):
-            return False
-        shown = []
-        for url in self._given:
-            answer = yield from probe(url, True, Store())
-            if answer.status == 401:
-                answer = yield from probe(url, True, Store(own))
-            if answer.id is None or answer.id == own:
-                return False
-            shown.append(answer.id)
-        successor = _most_frequent([cluster for cluster in shown if cluster != _HIDDEN])
-        for url in learned:
-            if url not in self._given and (yield from _may_be_own(probe, url, own, successor)):
-                return False
-        if self.id != own:  # another call has followed meanwhile
-            return False
-        self.id, self._others = successor, {}
-        return True
-
-    def warn_of_move(self, before: str | None) -> None:
-        message = f"all addresses lead to {_other(self.id)}, and none to cluster {before}, so the client"
-        warn(FirnWarning(f"{message} has switched clusters; set cluster_id to prevent this", "other_cluster"))
-
-
-def _may_be_own(probe: Probe, url: str, own: str | None, successor: str | None) -> Operation[bool]:
-    """A learned address gets no token here. A store with users then only confirms an id."""
-    answer = yield from probe(url, False, Store())
-    if answer.status != 401:
-        return answer.id is not None and answer.id == own
-    return successor is None or (yield from probe(url, False, Store(successor))).id != successor
-
-
-def _most_frequent(ids: list[str]) -> str | None:
-    return Counter(ids).most_common(1)[0][0] if ids else None
-
-
-def _other(cluster: str | None) -> str:
-    return "another cluster" if cluster in (None, _HIDDEN) else f"another cluster ({cluster})"

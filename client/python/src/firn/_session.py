@@ -16,7 +16,7 @@ from urllib.parse import quote
 import httpx
 
 from . import errors
-from ._cluster import Cluster, OtherCluster, Shown, known_id
+from ._cluster import Cluster, Shown, known_id
 from ._effects import EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
 from ._failures import final_error, from_proxy, from_transport, out_of_time
 from ._http import Request, Response, Store, encode_query
@@ -132,7 +132,7 @@ class Session:
         self._streams_from = ""  # the node that the operation's stream comes from
 
     def for_operation(self) -> Session:
-        """Returns a session whose calls all go to one cluster and history, even if the client moves on.
+        """Returns a session whose calls all go to one history, even if the client moves on.
 
         The positions, tokens and outcomes of one mean nothing in the other.
         """
@@ -227,8 +227,6 @@ class Session:
             if uncertain and not call.idempotent:
                 message = f"the change may have been made, and a retry could make it twice: {error}"
                 raise errors.UnknownError(message) from error
-            if isinstance(error, OtherCluster) and (yield from self._follow(token, min(limit, 2))):
-                continue
             if call.long and monotonic() - began >= _LONG_WORK:
                 end = monotonic() + self.timeout
             if monotonic() + pause >= end:
@@ -289,12 +287,7 @@ class Session:
         return Store(self._cluster.id, self._surveys.lineage.own)
 
     def _refuse_other_than_first(self, store: Store) -> None:
-        cluster, history = self._began_in
-        if cluster not in (None, store.cluster):
-            raise errors.OtherHistoryError(
-                f"the call began in cluster {cluster}, and all addresses lead to another one now;"
-                " start it again if that is intended"
-            )
+        history = self._began_in.history
         if history not in (None, store.history):
             raise errors.OtherHistoryError(
                 f"the call began in history {history}, but the cluster has history {store.history} now;"
@@ -306,16 +299,6 @@ class Session:
         usable = yield from self._surveys.run(probe, self._nodes.learned)
         if usable and self._store() != before:
             self._nodes.learned, self._nodes.current = [], usable[0]
-
-    def _follow(self, token: Token | None, limit: float) -> Operation[bool]:
-        """Returns whether the client has moved to another cluster."""
-        before, probe = self._cluster.id, partial(self._probe, token, limit)
-        if not (yield from self._cluster.follow_if_replaced(probe, self._nodes.learned)):
-            return False
-        self._nodes.learned, self._nodes.current = [], self._given[0]
-        self._surveys.reset()
-        self._cluster.warn_of_move(before)
-        return True
 
     def _probe(
         self, token: Token | None, limit: float, url: str, with_token: bool, store: Store
@@ -415,13 +398,13 @@ class Session:
             )
 
     def _ask_cluster(self, url: str, token: Token | None, limit: float, trusted: bool) -> Operation[Any]:
-        """A learned address gets the token only if it does not say who it is without."""
+        """A learned address gets the token only over TLS, and if it does not say who it is without."""
         call = Call("GET", "cluster")
         if token and not trusted:
             with suppress(errors.UnauthenticatedError):
                 return (yield from self._send(url, call, None, None, limit))
-            # A provider's token may be valid in other places too, so a certificate must vouch for this one.
-            if self._source and not url.startswith("https:"):
+            # Another cluster may have taken over the address, so a certificate must vouch for it.
+            if not url.startswith("https:"):
                 raise errors.UnavailableError(
                     "a discovered node is not trusted without TLS; add it to addresses"
                 )

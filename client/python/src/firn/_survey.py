@@ -51,9 +51,6 @@ class Surveys:
         self._given = list(dict.fromkeys(given))
         self._cluster = cluster
         self._slow: set[str] = set()  # the addresses whose last answer took longer than the grace
-        self.reset()
-
-    def reset(self) -> None:
         self.lineage = Lineage()
         self._asked = -inf
         self._doubt = False  # a given address has shown news since the last decision
@@ -91,8 +88,6 @@ class Surveys:
         self._slow.update(url for url in self._given if url not in early)
         if self._needs_all(early, is_first):
             yield from poll.wait(2 * SURVEY_SECONDS)
-        if cluster not in (None, self._cluster.id):  # the client has followed its addresses meanwhile
-            return []
         answers = {url: poll.answers[url] for url in self._given if url in poll.answers}
         self._cluster.choose(answers)
         if cluster is None and self._cluster.id and any(a.status == 401 for a in answers.values()):

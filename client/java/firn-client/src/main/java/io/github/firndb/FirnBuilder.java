@@ -121,7 +121,7 @@ public final class FirnBuilder {
 
   /**
    * Sets the id of the only cluster to use. The default is {@code FIRN_CLUSTER_ID}. Without either,
-   * the client follows its addresses if they all lead to a new cluster.
+   * the client stays with the cluster that it finds first.
    */
   public FirnBuilder clusterId(UUID clusterId) {
     return clusterId(clusterId.toString());

@@ -13,7 +13,7 @@ final class Attempt {
 
   final String url;
   final @Nullable Token token;
-  final Discovery discovery;
+  private final Discovery discovery;
   private final Session session;
   private final Call call;
   private final long limitNanos;

@@ -1,13 +1,11 @@
 package io.github.firndb.internal.http;
 
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -37,24 +35,18 @@ final class ClusterIdentity {
   }
 
   private final List<String> given;
-  private final boolean isFixed;
   private final Map<String, String> foreign =
       new ConcurrentHashMap<>(); // address to the id it showed
   private volatile @Nullable String id; // written under this object's lock
 
   ClusterIdentity(Settings settings) {
     given = settings.addresses();
-    isFixed = settings.clusterId() != null;
     id = settings.clusterId() == null ? null : settings.clusterId().toString();
   }
 
   /** Returns null for the id of a node that does not know its cluster yet. */
   static @Nullable String known(@Nullable String id) {
     return "".equals(id) || ZERO.equals(id) ? null : id;
-  }
-
-  static String describeOther(@Nullable String id) {
-    return id == null || id.equals(HIDDEN) ? "another cluster" : "another cluster (" + id + ")";
   }
 
   @Nullable String id() {
@@ -64,7 +56,7 @@ final class ClusterIdentity {
   /** Throws if an address shows another cluster. A client without a cluster adopts this one. */
   void admit(String url, String shown) {
     if (!shown.equals(HIDDEN)) {
-      replace(null, shown);
+      adopt(shown);
     }
     if (!note(url, shown)) {
       throw new Failures.OtherClusterException(mismatch(shown));
@@ -83,57 +75,14 @@ final class ClusterIdentity {
             shown.put(url, answer.id());
           }
         });
-    replace(null, mostFrequent(shown.values()));
+    adopt(mostFrequent(shown.values()));
     shown.forEach(this::note);
   }
 
-  /**
-   * Moves to another cluster if every given address shows one, and no known member may still be
-   * ours. All are asked again, because what they showed earlier may be outdated.
-   */
-  boolean followIfReplaced(Probe probe, List<String> members) {
-    String own = id;
-    if (isFixed || !foreign.keySet().containsAll(given)) {
-      return false;
+  private synchronized void adopt(@Nullable String shown) {
+    if (id == null) {
+      id = shown;
     }
-    var shown = new ArrayList<String>();
-    for (String url : given) {
-      Shown answer = probe.ask(url, true, null);
-      if (answer.status() == 401) {
-        answer = probe.ask(url, true, Store.of(own, null));
-      }
-      if (answer.id() == null || answer.id().equals(own)) {
-        return false;
-      }
-      shown.add(answer.id());
-    }
-    String successor = mostFrequent(shown);
-    for (String url : members) {
-      if (!given.contains(url) && mayBeOwn(probe, url, own, successor)) {
-        return false;
-      }
-    }
-    return replace(own, successor);
-  }
-
-  /** A discovered address gets no token here. A store with users then only confirms an id. */
-  private static boolean mayBeOwn(
-      Probe probe, String url, @Nullable String own, @Nullable String successor) {
-    Shown answer = probe.ask(url, false, null);
-    if (answer.status() != 401) {
-      return answer.id() != null && answer.id().equals(own);
-    }
-    return successor == null
-        || !successor.equals(probe.ask(url, false, new Store(successor, null)).id());
-  }
-
-  private synchronized boolean replace(@Nullable String expected, @Nullable String next) {
-    if (!Objects.equals(id, expected)) {
-      return false;
-    }
-    id = next;
-    foreign.clear();
-    return true;
   }
 
   /** Records what an address shows, and returns whether that is the client's cluster. */
@@ -143,14 +92,18 @@ final class ClusterIdentity {
       return true;
     }
     if (!shown.equals(foreign.put(url, shown)) && given.contains(url)) {
-      Transport.LOG.log(
-          Level.WARNING, url + " is not used: " + mismatch(shown) + "; check the address");
+      Transport.LOG.log(Level.WARNING, url + " is not used: " + mismatch(shown));
     }
     return false;
   }
 
   private String mismatch(String shown) {
-    return "it belongs to " + describeOther(shown) + ", not to cluster " + id;
+    return "it belongs to another cluster"
+        + (shown.equals(HIDDEN) ? "" : " (" + shown + ")")
+        + ", not to cluster "
+        + id
+        + "; correct the address, or to use that cluster,"
+        + " restart the program with its id or with none";
   }
 
   static @Nullable String mostFrequent(Collection<String> ids) {

@@ -80,25 +80,6 @@ final class Discovery implements ClusterIdentity.Probe {
     return store;
   }
 
-  /** Returns whether the client has moved to a cluster that has replaced its own. */
-  boolean followIfReplaced() {
-    final String before = identity.id();
-    if (!identity.followIfReplaced(this, nodes.all())) {
-      return false;
-    }
-    nodes.reset();
-    surveys.reset();
-    session.warn(
-        new Warning(
-            "other_cluster",
-            "all addresses lead to "
-                + ClusterIdentity.describeOther(identity.id())
-                + ", and none to cluster "
-                + before
-                + ", so the client has switched clusters; set clusterId to prevent this"));
-    return true;
-  }
-
   @Override
   public ClusterIdentity.Shown ask(String url, boolean withToken, @Nullable Store store) {
     Response response;
@@ -180,8 +161,8 @@ final class Discovery implements ClusterIdentity.Probe {
         throw e;
       }
     }
-    // A provider's token may be valid elsewhere too, so a certificate must vouch for this address.
-    if (session.tokens.renews() && !url.startsWith("https:")) {
+    // Another cluster may have taken over the address, so a certificate must vouch for it.
+    if (!url.startsWith("https:")) {
       throw new UnavailableException(
           "a discovered node is not trusted without TLS; add it to the addresses");
     }

@@ -92,11 +92,7 @@ final class Nodes {
     }
   }
 
-  void reset() {
-    moveTo(given.get(0));
-  }
-
-  /** Forgets the nodes of the cluster or history that the client has left. */
+  /** Forgets the nodes of the history that the client has left. */
   synchronized void moveTo(String url) {
     discovered = List.of();
     checked = null;

@@ -178,9 +178,6 @@ final class RetryLoop {
     if (outcome.areAllOld(nodes.all())) {
       throw outcome.rejected(new UnsupportedException(failure.getMessage()), false);
     }
-    if (failure instanceof Failures.OtherClusterException && attempt.discovery.followIfReplaced()) {
-      return;
-    }
     if (call.longRunning && attempt.elapsedNanos() >= LONG_WORK_NANOS) {
       extendTime();
     }

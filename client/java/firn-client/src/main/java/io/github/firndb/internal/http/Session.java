@@ -190,16 +190,7 @@ public final class Session {
 
   void requireSameStore(@Nullable Store store) {
     Store first = requireNonNull(beganIn).get();
-    if (first.equals(NOT_BEGUN)) {
-      return;
-    }
-    if (store == null || !first.cluster().equals(store.cluster())) {
-      throw new OtherHistoryException(
-          "the call began in cluster "
-              + first.cluster()
-              + ", and all addresses now lead to another one; start it again if that is intended");
-    }
-    if (first.history() != null && !first.equals(store)) {
+    if (store != null && first.history() != null && !first.equals(store)) {
       throw new OtherHistoryException(
           "the call began in history "
               + first.history()

@@ -32,8 +32,8 @@ final class Surveys {
   private final Set<String> slow = ConcurrentHashMap.newKeySet(); // they last missed the grace
   private final AtomicReference<@Nullable CompletableFuture<Boolean>> running =
       new AtomicReference<>();
+  private final Lineage lineage = new Lineage();
 
-  private volatile Lineage lineage = new Lineage();
   private volatile long dueAt = System.nanoTime();
   private volatile boolean doubt; // a given address has shown news since the last decision
   private volatile boolean mismatch; // one has shown another history
@@ -52,12 +52,6 @@ final class Surveys {
   /** Returns why changes are refused. */
   @Nullable String conflict() {
     return lineage.conflict();
-  }
-
-  /** Forgets the histories of a cluster that the client has left. */
-  void reset() {
-    lineage = new Lineage();
-    makeDue();
   }
 
   void makeDue() {
@@ -113,13 +107,9 @@ final class Surveys {
   }
 
   private void run(Session session, Probe probe) {
-    Lineage choice = lineage;
-    String own = choice.own();
+    String own = lineage.own();
     final boolean wasUnknown = identity.id() == null;
     Map<String, Shown> answers = askGiven(session, probe, own == null);
-    if (!choice.equals(lineage)) {
-      return; // the client has followed its addresses meanwhile
-    }
     identity.choose(answers);
     wasRefused = answers.values().stream().anyMatch(answer -> answer.status() == 401);
     if (wasUnknown && identity.id() != null && wasRefused) {
@@ -130,9 +120,9 @@ final class Surveys {
     if (own != null && !shown.isEmpty() && !shown.containsValue(own)) {
       findOwn(session, probe, own).forEach(member -> shown.put(member, own));
     }
-    final String warning = choice.decide(given, shown);
-    if (!Objects.equals(own, choice.own())) {
-      Lineage.showing(shown, choice.own()).stream().findFirst().ifPresent(nodes::moveTo);
+    final String warning = lineage.decide(given, shown);
+    if (!Objects.equals(own, lineage.own())) {
+      Lineage.showing(shown, lineage.own()).stream().findFirst().ifPresent(nodes::moveTo);
     }
     if (own != null || answers.values().stream().anyMatch(Shown::isAccepted)) {
       dueAt = System.nanoTime() + INTERVAL_NANOS;

@@ -17,8 +17,6 @@ import static org.awaitility.Awaitility.await;
 import io.github.firndb.Warning;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.error.FirnException;
-import io.github.firndb.error.OtherHistoryException;
-import io.github.firndb.error.UnavailableException;
 import io.github.firndb.error.UnknownOutcomeException;
 import io.github.firndb.error.UnsupportedException;
 import io.github.firndb.json.Json;
@@ -97,32 +95,31 @@ class ClusterIdentityTest {
   }
 
   @Test
-  void onlyNewCallsWithoutAnIdFollowAllAddresses() {
-    Session free = client(null, first, second);
-    Session begun = free.forOperation();
-    begun.call(HEAD);
+  void neverMovesToAnotherCluster() {
+    var sessions = List.of(client(null, first), client(UUID.fromString(OURS), first));
+    sessions.forEach(session -> session.call(HEAD));
     replaceCluster();
-    Session bound = client(UUID.fromString(OURS), first, second);
-    eventually(
-        () ->
-            assertThatThrownBy(() -> bound.call(BRIEF_APPEND))
-                .isInstanceOf(UnavailableException.class)
-                .hasMessageContaining(OTHER));
-    free.call(APPEND);
-    assertThat(appendedTo).containsExactly(OTHER);
-    assertThat(warnings).extracting(Warning::kind).containsExactly("other_cluster");
-    assertThatThrownBy(() -> begun.forOperation().cancellable().call(HEAD))
-        .isInstanceOf(OtherHistoryException.class);
+    for (Session session : sessions) {
+      eventually(
+          () ->
+              assertThatThrownBy(() -> session.call(BRIEF_APPEND))
+                  .hasMessageContainingAll(OTHER, "restart the program"));
+    }
+    formCluster();
+    sessions.forEach(session -> session.call(APPEND));
+    assertThat(appendedTo).containsOnly(OURS);
   }
 
   @Test
   void unansweredAppendDoesNotFollow() {
+    Session session = client(null, first);
+    session.call(HEAD);
     first.handle(
         request -> {
           replaceCluster();
           return DROP;
         });
-    assertThatThrownBy(() -> client(null, first).call(APPEND))
+    assertThatThrownBy(() -> session.call(APPEND.timeout(Duration.ofSeconds(1))))
         .isInstanceOf(UnknownOutcomeException.class);
     assertThat(appendedTo).isEmpty();
   }
@@ -153,8 +150,8 @@ class ClusterIdentityTest {
   }
 
   @Test
-  void suppliedTokenGoesToDiscoveredAddressOnlyOverTls() {
-    Session session = client(null, first).withToken(() -> "secret");
+  void tokenGoesToDiscoveredAddressOnlyOverTls() {
+    Session session = client(null, first).withToken("secret");
     session.call(HEAD);
     first.handleAll(request -> DROP);
     second.handleAll(request -> problem(401, "unauthenticated"));
