@@ -148,3 +148,14 @@ def test_what_cannot_be_kept_stops_the_switch(invoices: Invoices) -> None:
     invoices.deploy(ENABLE)
     invoices.do("CREATE RULE zero AS ON DELETE TO invoices DO INSTEAD UPDATE {t} SET n = 0")
     assert "RULE zero" in invoices.refusal(columns="tenant TEXT")
+
+
+def test_policies_outlast_their_view(invoices: Invoices) -> None:
+    grant = "GRANT SELECT ON {t} TO {r}"
+    invoices.deploy(grant)
+    invoices.do(ENABLE, OWN_ROWS, "DROP VIEW invoices")
+    invoices.deploy(grant)
+    invoices.do("GRANT SELECT ON invoices TO {r}")
+    assert invoices.visible() == 1
+    invoices.do("DROP TABLE invoices_1, invoices_2 CASCADE")
+    invoices.deploy()

@@ -104,7 +104,12 @@ DECLARE
 BEGIN
   SELECT * INTO new FROM pg_class WHERE oid = '{view}_{number}'::regclass;
   SELECT * INTO v FROM pg_class WHERE relname = '{view}' AND relnamespace = new.relnamespace;
-  IF NOT FOUND THEN CREATE VIEW "{view}" AS SELECT * FROM {view}_{number}; RETURN; END IF;
+  IF NOT FOUND THEN /* it was dropped, but its table may have policies */
+    EXECUTE format('CREATE VIEW "{view}" AS SELECT * FROM {view}_%s', (
+      SELECT coalesce(max(set_number), {number}) FROM firn_projections
+      WHERE state = 'retired' AND to_regclass('{view}_' || set_number) IS NOT NULL));
+    SELECT * INTO v FROM pg_class WHERE relname = '{view}' AND relnamespace = new.relnamespace;
+  END IF;
   step := format('ALTER VIEW "{view}" OWNER TO %s', v.relowner::regrole);
   EXECUTE step; /* only takes the lock */
   SELECT * INTO v FROM pg_class WHERE oid = v.oid;
@@ -194,7 +199,8 @@ BEGIN
       UNION SELECT 5, regexp_replace('CREATE OR REPLACE' || substr(pg_get_ruledef(oid), 7),
         numbered, '\1_{number}', 'g') FROM pg_rewrite WHERE ev_class = v.oid AND rulename <> '_RETURN'
       UNION SELECT 9, statement FROM grants WHERE oid = old.oid
-        AND (concat(v.reloptions) ~ 'security_invoker' OR v.relowner <> new.relowner)
+        AND (concat(v.reloptions) ~ 'security_invoker' OR v.relowner <> new.relowner
+          OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_policy'::regclass AND refobjid = old.oid))
     ) s (turn, statement) WHERE is_dropped OR turn IN (5, 9) ORDER BY turn);
   FOREACH step IN ARRAY steps LOOP EXECUTE step; END LOOP;
 EXCEPTION WHEN syntax_error_or_access_rule_violation OR feature_not_supported THEN
