@@ -68,13 +68,14 @@ type Definition struct {
 	Applied bool // a [Deployment] has made this version
 }
 
-// DefineOptions are for a change of a fold or an upcaster.
+// DefineOptions are for a change of a fold, an upcaster, a user or a role.
 type DefineOptions struct {
 	// Numbers is for a source that states none. By default a name keeps the numbers that it has,
 	// and a new name gets decimal ones.
 	Numbers Numbers
 
-	// Force switches the numbers even if snapshots that cannot be computed again depend on them.
+	// Force switches the numbers even if snapshots that cannot be computed again depend on them. For a
+	// user or a role, it accepts a prefix that looks like a slip.
 	Force bool
 
 	// Weaken allows a change after which a category is no longer permanent, or that removes or changes

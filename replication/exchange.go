@@ -412,10 +412,10 @@ func (n *Node) exchangeReport() report {
 }
 
 func (s *Self) warnings() []string {
-	if s.MoreWarnings == nil {
-		return s.Warnings
+	if s.Warnings == nil {
+		return nil
 	}
-	return slices.Concat(s.Warnings, s.MoreWarnings())
+	return s.Warnings()
 }
 
 func (s *Self) lastScrub() time.Time {

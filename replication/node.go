@@ -134,6 +134,7 @@ func Open(o Options) (*Node, error) {
 	o.Port.Handle(callResign, n.answerResign)
 	o.Port.Handle(callLayer, n.answerLayer)
 	o.Port.Handle(callPurge, n.answerPurge)
+	o.Port.Handle(callClose, n.answerClose)
 	o.Port.Handle(callOffer, n.answerOffer)
 	o.Port.Handle(callAudit, n.answerAudit)
 	o.Port.Handle(callTerms, n.vet.answerTerms)

@@ -109,11 +109,8 @@ type Self struct {
 	Doors   map[string]string // further addresses by name; they are only passed on
 	Version string            // of the software, for display
 
-	// Warnings are passed on to the other members, for their status.
-	Warnings []string
-
-	// MoreWarnings returns those that change while the node runs, and must not block. nil: none.
-	MoreWarnings func() []string
+	// Warnings returns what is passed on to the other members, for their status. It must not block. nil: none.
+	Warnings func() []string
 
 	// Issuers returns a digest of whose tokens the node accepts, which the other members compare
 	// with theirs. nil: none.
@@ -124,6 +121,10 @@ type Self struct {
 
 	// Access is called for each report and status, and must not block. nil: none.
 	Access func() Access
+
+	// Close makes the node ask the leader before it admits a caller, for as long as it knows no user.
+	// That outlasts a restart. nil: none.
+	Close func() error
 
 	// Replica says that this node only serves reads. It becomes a voter only
 	// through Promote.

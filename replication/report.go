@@ -12,15 +12,16 @@ import (
 
 // The calls between the peer ports. A number is never reused.
 const (
-	callStatus    = 1 // a question; the answer is an answerReport
-	callReadIndex = 2 // no body; the answer is the index, 8 bytes, big-endian
-	callImage     = 3 // no body and no answer: the leader sends an image, as Raft does
-	callResign    = 4 // no body; the leader removes the caller's vote and answers with a Resigned
-	callLayer     = 5 // a question for events of a sealed layer, and its answer; only the machines know the format
-	callPurge     = 6 // a position, 8 bytes, big-endian; the answer is a Purging
-	callAudit     = 7 // an item that appends to the audit stream, for the leader; no answer
-	callOffer     = 8 // the parts of an image; the answer is those that the receiver has; only the machines know the format
-	callTerms     = 9 // imageTerms; no answer
+	callStatus    = 1  // a question; the answer is an answerReport
+	callReadIndex = 2  // no body; the answer is the index, 8 bytes, big-endian
+	callImage     = 3  // no body and no answer: the leader sends an image, as Raft does
+	callResign    = 4  // no body; the leader removes the caller's vote and answers with a Resigned
+	callLayer     = 5  // a question for events of a sealed layer, and its answer; only the machines know the format
+	callPurge     = 6  // a position, 8 bytes, big-endian; the answer is a Purging
+	callAudit     = 7  // an item that appends to the audit stream, for the leader; no answer
+	callOffer     = 8  // the parts of an image; the answer is those that the receiver has; only the machines know the format
+	callTerms     = 9  // imageTerms; no answer
+	callClose     = 10 // closeProbe or closeNow; no answer
 )
 
 // report is what a node says about itself in each question and each answer. It

@@ -91,10 +91,6 @@ type Config struct {
 	// SlowQuery is the time from which an SQL query is logged and listed; default [SlowQueryDefault].
 	SlowQuery time.Duration
 
-	// Warnings are about how the node was started, such as a misspelt setting. The status of
-	// every member repeats them, to every user.
-	Warnings []string
-
 	Logger  *slog.Logger // default slog.Default(); if it blocks, lines are queued, and then dropped
 	OnFatal func(error)  // called when the node cannot continue; see also [Node.Failed]
 }

@@ -24,8 +24,14 @@ func (n *Node) joiningOf(r *replica) (*service.Joining, error) {
 	}
 	founder := len(n.config.Bootstrap) > 0 && last <= 1 // entry 1 lists the first members
 	joining := &service.Joining{Founder: founder, Finish: n.dir.forgetJoining}
-	if _, err := n.dir.fs.Stat(n.dir.sub(joiningFile)); !errors.Is(err, os.ErrNotExist) {
+	switch file, err := n.dir.fs.Stat(n.dir.sub(joiningFile)); {
+	case errors.Is(err, os.ErrNotExist):
+	case err != nil || file.Size() == 0 || !r.hasUsers():
 		return joining, err
+	default:
+		if err := n.dir.forgetJoining(); err != nil {
+			return nil, err
+		}
 	}
 	applied, _ := r.engine.Applied()
 	isEmpty := applied == 0 && last == 0
@@ -38,11 +44,32 @@ func (n *Node) joiningOf(r *replica) (*service.Joining, error) {
 	return joining, n.dir.sync()
 }
 
+// firstUserReason in joiningFile says that the file does not apply once the store has a user. Otherwise it is empty.
+const firstUserReason = "first user\n"
+
+// awaitFirstUser is [replication.Self.Close].
+func (n *Node) awaitFirstUser(r *replica) error {
+	if r.hasUsers() {
+		return nil
+	}
+	return n.service.Callers.AwaitFirstUser(func() error {
+		if err := n.dir.write(joiningFile, []byte(firstUserReason)); err != nil {
+			return err
+		}
+		return n.dir.sync()
+	})
+}
+
+func (r *replica) hasUsers() bool {
+	users, _ := r.engine.Definitions(command.ClassUser)
+	return len(users) > 0
+}
+
 // mayLackRevocation reports whether the entries that the store has yet to apply may take permissions
 // away, or cannot be read. The log is synced before an entry is applied, so this holds after any crash.
 func (r *replica) mayLackRevocation(applied, last uint64) bool {
-	users, _ := r.engine.Definitions(command.ClassUser)
-	revokes := func(item command.Item) bool { return mayRevoke(item, len(users) > 0) }
+	hasUsers := r.hasUsers()
+	revokes := func(item command.Item) bool { return mayRevoke(item, hasUsers) }
 	for i := applied + 1; i <= last; i++ {
 		logged, err := r.log.Entry(i)
 		if err != nil {

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +23,7 @@ func (h host) Warnings() (all []string) {
 	if err != nil {
 		return nil // which every call is told
 	}
-	all = append(all, startWarnings(h.config.ID, slices.Concat(h.flagWarnings(), h.config.Warnings))...)
+	all = append(all, startWarnings(h.config.ID, h.flagWarnings())...)
 	cluster := r.raft.Status()
 	if cluster.Trouble != "" {
 		all = append(all, cluster.Trouble)
@@ -66,18 +65,16 @@ func pausedGroups(r *replica) (paused int) {
 	return paused
 }
 
-// startWarningsMax bounds what the members tell each other every second.
+// startWarningsMax bounds the warnings of one member in the status.
 const startWarningsMax = 20
 
-// startWarnings returns a member's Config.Warnings with its name.
+// startWarnings returns a member's warnings with its name.
 func startWarnings(id string, warnings []string) (all []string) {
-	for _, w := range firstWarnings(warnings) {
+	for _, w := range warnings[:min(len(warnings), startWarningsMax)] {
 		all = append(all, fmt.Sprintf("member %s: %s", id, w))
 	}
 	return all
 }
-
-func firstWarnings(all []string) []string { return all[:min(len(all), startWarningsMax)] }
 
 func stuckWarning(n replication.NodeStatus) string {
 	return fmt.Sprintf("member %s makes no progress: it has applied nothing for %v, and its lag is %d; check its link to the leader, its disk and its log",

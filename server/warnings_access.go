@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/replication"
 )
@@ -17,9 +16,8 @@ const (
 )
 
 // accessReport takes no lock that is held while a file is read, because replication calls it.
-func (n *Node) accessReport(r *replica, warningsMax int) (a replication.Access) {
-	users, _ := r.engine.Definitions(command.ClassUser)
-	a.Open = len(users) == 0 && !n.config.RequireUsers && !n.service.Callers.IsJoining()
+func (n *Node) accessReport(warningsMax int) (a replication.Access) {
+	a.Required = n.config.RequireUsers
 	if n.issuers == nil {
 		return a
 	}
@@ -42,8 +40,8 @@ func shortWarning(text string) string {
 	return strings.ReplaceAll(text, "\n", " ")
 }
 
-// AccessWarnings says what is wrong with who can use the members. Only the details name issuers,
-// users, and the members that are open to anyone.
+// AccessWarnings says what is wrong with who can use the members. Only the details name issuers
+// and users.
 func (h host) AccessWarnings(withDetails bool) []string {
 	r, err := h.current()
 	if err != nil {
@@ -52,14 +50,10 @@ func (h host) AccessWarnings(withDetails bool) []string {
 	members := r.raft.Status().Nodes
 	for i := range members {
 		if members[i].ID == h.config.ID {
-			members[i].Access = h.accessReport(r, ownWarningsMax)
+			members[i].Access = h.accessReport(ownWarningsMax)
 		}
 	}
-	all := reportedIssuersWarnings(members, withDetails)
-	if users, _ := r.engine.Definitions(command.ClassUser); withDetails && len(users) > 0 {
-		all = append(all, openMemberWarnings(members)...)
-	}
-	return all
+	return reportedIssuersWarnings(members, withDetails)
 }
 
 // reportedIssuersWarnings has each text once, with the members that report it. Failed reloads come first.
@@ -105,17 +99,6 @@ func issuersTexts(a replication.Access, withDetails bool) (all []string) {
 	all = append(all, a.Warnings...)
 	if a.WarningsOmitted > 0 {
 		all = append(all, fmt.Sprintf("more warnings about the issuers are left out (%d); the node's log has all of them", a.WarningsOmitted))
-	}
-	return all
-}
-
-// openMemberWarnings is for a store with users. It leaves out members that keep up, whose reports may
-// be a second old.
-func openMemberWarnings(members []replication.NodeStatus) (all []string) {
-	for _, m := range members {
-		if isBehind := !m.Up || m.Stuck > 0; isBehind && m.Access.Open {
-			all = append(all, fmt.Sprintf("node %s: it had not heard of the first user when it last responded, so it may serve local reads and backups to anyone who can connect; start every node with --require-users", m.ID))
-		}
 	}
 	return all
 }

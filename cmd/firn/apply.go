@@ -83,6 +83,9 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 			if cmd.Flags().Changed("plan") && !deploy.IsFingerprint(o.accepted.Fingerprint) {
 				return usage("--plan %.64q is not a fingerprint; use the one that firn apply --dry-run prints", o.accepted.Fingerprint)
 			}
+			if !cmd.Flags().Changed("examples") {
+				o.examples = examplesFor(c.terminalOut)
+			}
 			o.timed = cmd.Flags().Changed("timeout")
 			return c.connected(cmd, func(s *session) error { return o.run(s, set) })
 		},
@@ -95,7 +98,7 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
 	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
-	f.IntVar(&o.examples, "examples", examplesDefault, "number of example rows or events to show per effect; 0 shows no stored values")
+	f.IntVar(&o.examples, "examples", 0, "number of example rows or events to show per effect; 0 shows no stored values (default: 3 on a terminal, otherwise 0)")
 	o.strict.addFlag(cmd)
 	return cmd
 }

@@ -16,6 +16,15 @@ import (
 
 const examplesDefault = 3
 
+// examplesFor returns how many examples a finding shows. They are stored values, which a pipeline's log
+// would keep after an erasure.
+func examplesFor(isTerminal bool) int {
+	if isTerminal {
+		return examplesDefault
+	}
+	return 0
+}
+
 // planning calls do with a store for calls that may take long and run at once. Each of its reads has
 // --timeout for itself.
 func (s *session) planning(do func(deploy.Target) error) error {
@@ -54,7 +63,7 @@ func (s *session) watchEffects(next *firn.Definition) (tell func()) {
 }
 
 func (s *session) warnOfEffects(trial deploy.Trial, db deploy.Store, next *firn.Definition) error {
-	effects, err := trial.Effects(s.ctx, db, []firn.Definition{*next}, deploy.Options{Examples: examplesDefault})
+	effects, err := trial.Effects(s.ctx, db, []firn.Definition{*next}, deploy.Options{Examples: examplesFor(s.terminalErr)})
 	if err != nil {
 		return err
 	}

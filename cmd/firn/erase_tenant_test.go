@@ -27,7 +27,7 @@ func TestEraseForOneTenant(t *testing.T) {
 	}
 	for user, rules := range map[string]string{
 		"north": "--allow erase:north-", "app": "--allow all:north-", "most": "--allow erase --deny erase:south-",
-		"some": "--allow erase:s --deny all:south-", "clerk": "--allow erase --deny all:south-",
+		"some": "--allow erase:s --force --deny all:south-", "clerk": "--allow erase --deny all:south-",
 	} {
 		tokens[user] = tokenOf(t, says("boss", exitDone, "", "user create "+user+" "+rules))
 	}

@@ -69,7 +69,7 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 	asks := asksAnyway || o.wantsQuestion(s.console)
 	s.patience.Rest()
 	p := c.preview(&deploy.Previewer{
-		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesDefault}, Now: s.storeNow(), Timeout: s.timeout,
+		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesFor(s.terminalErr && (s.terminalOut || !o.dryRun))}, Now: s.storeNow(), Timeout: s.timeout,
 		Quick: !asks && !o.dryRun,
 	})
 	s.patience.Moved()

@@ -115,7 +115,9 @@ func TestUnitReloads(t *testing.T) {
 	n.reload(exitDone, issuers)
 	risky := fmt.Sprintf("- {issuer: 'http://%s', audience: firn, users: [{subject: /email, user: staff}]}", testPlaces(t, 1)[0].Client)
 	rename(settingsFile(t, risky), issuers)
-	n.reload(exitDone, "/email")
+	n.reload(exitUsage, "allow-email: true")
+	rename(settingsFile(t, "- {issuer: 'https://sts.windows.net/common/', keys: 'http://"+testPlaces(t, 1)[0].Client+"', audience: firn, users: [{user: staff}]}"), issuers)
+	n.reload(exitDone, "names a tenant by its id")
 }
 
 func TestUnitReloadsNothing(t *testing.T) {

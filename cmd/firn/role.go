@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
@@ -55,8 +56,13 @@ func newRoleCreateCommand(c *console) *cobra.Command {
 		},
 	}
 	rules.Add(cmd.Flags())
+	addForcePrefix(cmd.Flags(), &o.force)
 	o.add(cmd.Flags(), "any")
 	return cmd
+}
+
+func addForcePrefix(f *pflag.FlagSet, force *bool) {
+	f.BoolVar(force, "force", false, "accept an allowed prefix that does not end in a separator, or a denied one that looks misspelt")
 }
 
 func newRoleListCommand(c *console) *cobra.Command {

@@ -115,3 +115,41 @@ func TestTokenFilesThatOthersCanRead(t *testing.T) {
 		t.Errorf("no warning: %v %s", err, &errs)
 	}
 }
+
+func TestPrefixesThatLookLikeSlips(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	for _, stream := range []string{"salary-1", "invoice-acme-1", "HR/ann", "Payroll-1"} {
+		o.want(exitDone, "", "append", stream, "--type", "T")
+	}
+	boss := tokenOf(t, o.run("", words("user create boss --role admin")...))
+	role := func(text string) string { return "apply " + file(t, "role: team\n"+text) }
+	for _, step := range []struct {
+		line   string
+		status int
+		want   string
+	}{
+		{"user create a --role read --streams invoice-acme", exitUsage, `as in "invoice-acme-"`},
+		{"user create a --allow read:invoice", exitUsage, "does not end in a separator"},
+		{"role create r --allow read:order-{tenant}x", exitUsage, "does not end in a separator"},
+		{"user create a --role read --deny read:Salary-", exitUsage, `did you mean "salary-"?`},
+		{"role create r --deny read:salray-{tenant}/", exitUsage, `did you mean "salary-"?`},
+		{"role create r --deny read:salary_", exitUsage, `did you mean "salary-"?`},
+		{"role create r --deny read:payroll-", exitUsage, `did you mean "Payroll-"?`},
+		{"role create r --deny read:hr/", exitUsage, `did you mean "HR/"?`},
+		{"role create r --deny read:invoice-ACME-", exitUsage, `did you mean "invoice-acme-"?`},
+		{"role create r --deny read:order-{Tenant}/", exitUsage, "no placeholder but {tenant}"},
+		{"role create r --deny read:*-secret-", exitUsage, "no wildcards"},
+		{"role create r --deny read:bonus- --deny read:invoice-acme2- --deny read:salary-2 --allow read:$audit", exitDone, ""},
+		{"user create a --role read --streams settings --deny read:Salary- --force", exitDone, ""},
+		{"user update a --streams settings --streams cart- --deny all:Salary-", exitDone, ""},
+		{"user update a --streams cart", exitUsage, "add --force"},
+		{"user rotate a", exitDone, ""},
+		{role("deny: [read:Salary-]") + " --dry-run", exitUsage, `did you mean "salary-"?`},
+		{role("allow: [read:settings]") + " --yes", exitUsage, "force: true"},
+		{role("allow: [read:settings]\nforce: true"), exitDone, ""},
+		{role("allow: [read:settings, read:cart-]"), exitDone, ""},
+	} {
+		o.want(step.status, step.want, append(words(step.line), "--token", boss)...)
+	}
+}

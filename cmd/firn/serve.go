@@ -92,9 +92,7 @@ Configuration:
   such as FIRN_SERVE_ADVERTISE_PEER. Flags override the environment, and the
   environment overrides the file.
 
-  An unknown key is an error. An unknown variable produces a warning in the log and in
-  firn status. --check prints the effective settings, and fails on an unknown key or
-  variable.
+  An unknown key or variable is an error. --check prints the effective settings.
 
 See firn docs guides/operations and firn docs guides/configuration.`,
 		Args: cmdline.Args(),
@@ -168,11 +166,6 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 		return cmp.Or(unread, err)
 	}
 	config, err := o.complete(c, cmd.Flags())
-	if err != nil || !o.check { // a misspelt variable may be what the error is about
-		for _, warning := range o.Warnings {
-			o.Logger.Warn(warning, "node", o.ID)
-		}
-	}
 	if err != nil {
 		return err
 	}

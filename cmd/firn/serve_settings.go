@@ -17,6 +17,9 @@ import (
 
 const servePrefix = "FIRN_SERVE_"
 
+// serveProtections are the settings without which a node works, but is less safe.
+var serveProtections = []string{"require-users", "issuers", "tls", "audit", "bucket", "bucket-key", "purge-within", "config"}
+
 var serveFileRules = settings.FileRules{
 	Alternatives: []string{"bootstrap", "join"},
 	Refused: map[string]string{
@@ -56,10 +59,10 @@ func (s serveSettings) read(c *console, o *serveOptions) error {
 	if s.Source("token-file") != settings.Flag && cmp.Or(c.tokens.token, c.env("FIRN_TOKEN"), c.env("FIRN_TOKEN_FILE")) != "" {
 		c.tokens.file = ""
 	}
-	if c.environ != nil {
-		o.Warnings = s.UnknownVariables(c.environ())
+	if c.environ == nil {
+		return nil
 	}
-	return nil
+	return s.CheckVariables(c.environ(), serveProtections)
 }
 
 // check is firn serve --check. No setting is a secret: tokens and keys are in files, and a URL
@@ -89,9 +92,6 @@ func (s serveSettings) check(session *session, config server.Config) error {
 			err = session.print.As(output.Settings).Row(output.Text("setting", f.Name), output.Text("source", string(source)), output.Text("value", value))
 		}
 	})
-	if err == nil && len(config.Warnings) > 0 {
-		err = usage("%s", strings.Join(config.Warnings, "\n"))
-	}
 	return err
 }
 

@@ -132,7 +132,7 @@ func TestWrongSettings(t *testing.T) {
 	c.fails(exitUsage, "--id is required", "serve", "--config", settingsFile(t, "# only a comment\n"))
 }
 
-func TestUnknownVariables(t *testing.T) {
+func TestCheckPrintsSettings(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	path := settingsFile(t, someSettings+"memory: 4GiB\nlog-format: json\njoin: 127.0.0.1:9\n")
@@ -143,14 +143,49 @@ func TestUnknownVariables(t *testing.T) {
 			t.Errorf("%q is not in\n%s", want, out)
 		}
 	}
+}
 
-	c.env["FIRN_SERVE_BUCKET_URL"] = "s3://HIDDEN"
-	const warning = "the variable FIRN_SERVE_BUCKET_URL is not a known setting, and is ignored; did you mean FIRN_SERVE_BUCKET?"
-	c.fails(exitUsage, warning, "serve", "--config", path, "--check")
-	got, r := c.served("--config", path)
-	if !slices.Equal(got.Warnings, []string{warning}) || !strings.Contains(r.err, `"level":"WARN","msg":"`+warning) || strings.Contains(r.err, "HIDDEN") {
-		t.Errorf("warnings %q, log:\n%s", got.Warnings, r.err)
+func TestUnknownVariables(t *testing.T) {
+	t.Parallel()
+	path := settingsFile(t, someSettings+"join: 127.0.0.1:9\naudit: true\n")
+	for entry, want := range map[string]string{
+		"FIRN_SERVE_REQUIRE_USER=true":      "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"firn_serve_require_users=true":     "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_SERVE_REQUIRE-USERS=true":     "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_SERVER_REQUIRE_USERS=true":    "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FRIN_SERVE_REQUIRE_USERS=true":     "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_REQUIRE_USERS=true":           "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_REQUIRE_USER=1":               "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_SERVE_BUCKET_URL=s3://HIDDEN": "did you mean FIRN_SERVE_BUCKET?",
+		"FIRN_ISSUERS_FILE=HIDDEN":          "did you mean FIRN_SERVE_ISSUERS?",
+		"FIRN_SERVER_CACHE=1GiB":            "did you mean FIRN_SERVE_CACHE?",
+		"FIRN_SERVE_PASSWORD=HIDDEN":        "FIRN_SERVE_PASSWORD is not a setting",
+		"FIRN_SERVE_PORT=7400":              "FIRN_SERVE_PORT is not a setting",
+	} {
+		c := newCLI(t)
+		name, value, _ := strings.Cut(entry, "=")
+		c.env[name] = value
+		for _, mode := range []string{"--check", "--check=false"} {
+			if r := c.fails(exitUsage, want, "serve", "--config", path, mode); strings.Contains(r.err, "HIDDEN") {
+				t.Errorf("the error has the value: %s", r.err)
+			}
+		}
 	}
+
+	c := newCLI(t)
+	for _, service := range []string{"FIRN", "FIRN_0", "FIRN_SERVE", "FIRN_SERVER", "FIRN_SERVE_HTTP", "FIRN_TLS"} {
+		for name, value := range map[string]string{
+			"SERVICE_HOST": "10.0.0.1", "SERVICE_PORT": "7400", "SERVICE_PORT_HTTP": "7420", "PORT": "tcp://10.0.0.1:7400",
+			"PORT_7400_TCP": "tcp://10.0.0.1:7400", "PORT_7400_TCP_ADDR": "10.0.0.1", "NAME": "/web/firn", "ENV_FIRN_SERVE_TLS": "/tls",
+		} {
+			c.env[service+"_"+name] = value
+		}
+	}
+	for name := range strings.FieldsSeq("BIN SEED LONG VIEWS BACKUPS ID TYPE GROUP URL CONFIRM DIR HTTP JOIN VERSION SERVERS SERVER_PID SERVERTEST_NODE TLS_SERVER_NAME AUDIT") {
+		c.env["FIRN_"+name] = "1"
+	}
+	c.env["FIRN_CONFIG_DIR"], c.env["FIRN_TLS"], c.env["FIRN_SERVE_REQUIRE_USER"] = t.TempDir(), "false", ""
+	c.served("--config", path)
 }
 
 func TestLogSettings(t *testing.T) {
@@ -174,10 +209,10 @@ func TestLogSettings(t *testing.T) {
 	}
 }
 
-func TestCheckWarnsAboutIssuers(t *testing.T) {
+func TestCheckRefusesUnsafeIssuers(t *testing.T) {
 	t.Parallel()
 	issuers := settingsFile(t, "- {issuer: 'http://127.0.0.1:1', audience: firn, users: [{subject: /email, user: staff}]}")
-	r := newCLI(t).fails(exitDone, "firn: warning: ", "serve", "--check", "--config", settingsFile(t, deployed(t, "systemd/firn.yaml")), "--issuers", issuers)
+	r := newCLI(t).fails(exitUsage, "allow-email: true", "serve", "--check", "--config", settingsFile(t, deployed(t, "systemd/firn.yaml")), "--issuers", issuers)
 	if !strings.Contains(r.err, "/email") || strings.Contains(r.out, "/email") {
 		t.Errorf("stdout: %s\nstderr: %s", r.out, r.err)
 	}

@@ -92,7 +92,7 @@ func (d *upDeployer) console() *console {
 // deploy does what firn apply does, once.
 func (d *upDeployer) deploy(ctx context.Context) error {
 	c := d.console()
-	o := applyOptions{examples: examplesDefault, decide: d.decide, brief: d.previous != nil}
+	o := applyOptions{examples: examplesFor(c.terminalOut), decide: d.decide, brief: d.previous != nil}
 	o.yes = d.options.temp
 	set, err := d.load(c, &o)
 	if err != nil {

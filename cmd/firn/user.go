@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -41,7 +42,8 @@ first user must be an admin. From then on, only authenticated users have access.
 // userFlags are those of the commands that change a user.
 type userFlags struct {
 	flags.User
-	id string
+	id    string
+	force bool
 }
 
 // command completes a command that changes a user. check may refuse the change, or add
@@ -72,6 +74,7 @@ func newUserCreateCommand(c *console) *cobra.Command {
   firn user create intern --role read --deny all:payroll- --until 90d`,
 	}
 	o.AddRights(cmd.Flags())
+	addForcePrefix(cmd.Flags(), &o.force)
 	o.AddToken(cmd.Flags())
 	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "do not generate a token; the user signs in with a client certificate or through an identity provider")
 	return o.command(c, cmd, firn.None, func(change *firn.UserChange) error {
@@ -96,6 +99,7 @@ can then be restarted.`,
   firn user update intern --deny none --until never`,
 	}
 	o.AddRights(cmd.Flags())
+	addForcePrefix(cmd.Flags(), &o.force)
 	cmd.Flags().BoolVar(&o.AllStreams, "all-streams", false, "remove the --streams restriction, so that the role applies to all streams")
 	return o.command(c, cmd, firn.Exists, func(change *firn.UserChange) error {
 		if *change == (firn.UserChange{}) {
@@ -133,7 +137,7 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 		token = firn.NewToken()
 		change.Token = new(firn.TokenHash(token))
 	}
-	d, err := (&changeFlags{id: o.id}).change(firn.UserDefinition)
+	d, err := (&changeFlags{id: o.id, force: o.force}).change(firn.UserDefinition)
 	if err != nil {
 		return err
 	}
@@ -145,28 +149,9 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 		if d.name, err = s.userOrSelf(words); err != nil {
 			return err
 		}
-		d.words = append([]string{"user", cmd.CalledAs(), d.name}, o.Words(&change)...)
-		if expect == firn.None && change.Role == firn.RoleAdmin {
-			return s.createAdmin(&d, token)
-		}
+		d.words = slices.Concat([]string{"user", cmd.CalledAs(), d.name}, o.Words(&change), d.words)
 		return s.changeUser(&d, token, expect != firn.None && change.Token == nil)
 	})
-}
-
-// createAdmin creates a user who may be the first one.
-func (s *session) createAdmin(d *definitionChange, token string) error {
-	tell, err := s.watchFirstUser()
-	if err != nil {
-		return err
-	}
-	if err := s.changeUser(d, token, false); err != nil {
-		return err
-	}
-	if err := s.print.Flush(); err != nil { // the token must not wait for other nodes
-		return err
-	}
-	tell()
-	return nil
 }
 
 func (s *session) userOrSelf(words []string) (string, error) {

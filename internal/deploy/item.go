@@ -51,7 +51,8 @@ type Item struct {
 	source []byte // of a definition or a role, as the store takes it
 	group  firn.Group
 	limits firn.Limits
-	rules  firn.Rules // of a file's role
+	rules  firn.Rules // of a role
+	force  bool       // of a file's role; see access.CheckPrefixes
 	target schemaTarget
 
 	fold     *snapshot.Declared   // of a file's fold

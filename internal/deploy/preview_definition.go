@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 )
@@ -95,7 +96,11 @@ func undoDefinition(before, next *firn.Definition) string {
 		if err != nil {
 			return toUndo + "create the role again with its rules from " + commandLine("role show", name, "--versions")
 		}
-		return toUndo + commandLine("role create", name, slices.Concat(flagForEach("--allow", rules.Allow), flagForEach("--deny", rules.Deny))...)
+		words := slices.Concat(flagForEach("--allow", rules.Allow), flagForEach("--deny", rules.Deny))
+		if access.NeedsForce(rules) {
+			words = append(words, "--force")
+		}
+		return toUndo + commandLine("role create", name, words...)
 	}
 	return toUndo + commandLine(noun+" rollback", append(name, strconv.FormatUint(before.Version, 10)))
 }

@@ -2,16 +2,18 @@ package deploy
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 func (i *Item) parseRole(d *Document) {
-	d.Allow("a role", "role", "allow", "deny")
+	d.Allow("a role", "role", "allow", "deny", "force")
 	if _, err := firn.ParseRole(i.Name); err == nil || i.Name == "none" {
 		d.Fault(d.Root, "the role %s is built in and cannot be changed; choose another name", i.Name)
 	}
@@ -29,7 +31,7 @@ func (i *Item) parseRole(d *Document) {
 		return all
 	}
 	rules := firn.Rules{Allow: rulesOf("allow"), Deny: rulesOf("deny")}
-	i.rules = rules
+	i.rules, i.force = rules, d.isTrue("force")
 	i.source, i.Text = rules.Source(), roleText(i.Name, rules)
 	if _, err := firn.ParseRules(i.source); err != nil && d.Count() == 0 {
 		d.Fault(d.Root, "%v", err)
@@ -59,10 +61,13 @@ func roleText(name string, rules firn.Rules) []byte {
 	w.text("role", name)
 	w.list("allow", texts(rules.Allow))
 	w.list("deny", texts(rules.Deny))
+	if access.NeedsForce(rules) {
+		w.WriteString("force: true\n")
+	}
 	return w.Bytes()
 }
 
-// checkRoles refuses to delete a role that a user has, and says what its users can no longer do.
+// checkRoles refuses to delete a role that a user has, and a slip in a prefix. It says what its users can no longer do.
 func (p *Plan) checkRoles(ctx context.Context, store Store) error {
 	next := p.definitions(func(c *Change) bool { return c.Kind == Role })
 	if next == nil {
@@ -73,6 +78,9 @@ func (p *Plan) checkRoles(ctx context.Context, store Store) error {
 		return err
 	}
 	if err := p.checkRolesUnused(users); err != nil {
+		return err
+	}
+	if err := p.checkPrefixes(ctx, store); err != nil {
 		return err
 	}
 	roles := p.state.definitions(func(k Kind) bool { return k == Role })
@@ -119,11 +127,29 @@ func (p *Plan) checkRolesUnused(users []firn.Definition) error {
 	return nil
 }
 
+func (p *Plan) checkPrefixes(ctx context.Context, store Store) error {
+	for _, c := range p.Changes {
+		if c.Kind != Role || c.force {
+			continue
+		}
+		var stored firn.Rules
+		if c.before != nil {
+			stored = c.before.rules
+		}
+		if err := access.CheckPrefixes(ctx, store, stored, c.rules, "add force: true to the role"); errors.Is(err, firn.ErrInvalid) {
+			return c.fault("%v", err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func applyRole(ctx context.Context, store Target, c *Change) error {
 	expect := firn.None
 	if c.before != nil {
 		expect = firn.At(firn.Revision(c.before.stored.Version))
 	}
-	_, err := store.Define(ctx, firn.RoleDefinition, c.Name, c.source, expect)
+	_, err := store.DefineWithOptions(ctx, firn.NewID(), firn.RoleDefinition, c.Name, c.source, expect, firn.DefineOptions{Force: true}) // the plan has checked it
 	return err
 }

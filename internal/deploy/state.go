@@ -33,7 +33,7 @@ type Store interface {
 type Target interface {
 	Store
 
-	Define(ctx context.Context, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation) (firn.Definition, error)
+	DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
 	Change(ctx context.Context, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error)
 }
 
@@ -86,9 +86,8 @@ func readItems(ctx context.Context, store Store, kind Kind) (all []*Item, _ erro
 		case Schema:
 			item.Text, item.target = storedSchema(d.Source)
 		case Role:
-			var rules firn.Rules
-			rules, err = firn.ParseRules(d.Source)
-			item.Text = roleText(d.Name, rules)
+			item.rules, err = firn.ParseRules(d.Source)
+			item.Text = roleText(d.Name, item.rules)
 		}
 		all = append(all, item)
 	}

@@ -8,11 +8,9 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testing/testenv"
-	"github.com/firndb/firn/server/servertest"
 )
 
 func TestIssuersInTheStatus(t *testing.T) {
@@ -39,7 +37,7 @@ func TestIssuersInTheStatus(t *testing.T) {
 	// Each issuer causes a warning, and has no keys.
 	var risky strings.Builder
 	for i := range 12 {
-		fmt.Fprintf(&risky, "- {issuer: '%s/initech%d', audience: firn, users: [{subject: /email, user: staff%[2]d}]}\n", s.provider.URL, i)
+		fmt.Fprintf(&risky, "- {issuer: 'https://sts.windows.net/initech%[2]d/', keys: '%[1]s/none', audience: firn, users: [{user: staff%[2]d}]}\n", s.provider.URL, i)
 	}
 	s.reload(1, risky.String())
 	s.reload(2, risky.String())
@@ -73,34 +71,4 @@ func TestIssuersInTheStatus(t *testing.T) {
 	s.reload(1, "[]")
 	want(get(1, "/metrics", operatorToken), "firn_issuers_refused 0")
 	testenv.Await(t, "the end of the warning", func() bool { return !strings.Contains(get(0, "/v1/cluster", reader), failed) })
-}
-
-func TestStatusNamesMemberWithoutUsers(t *testing.T) {
-	t.Parallel()
-	servertest.Virtual(t, func(t *testing.T) {
-		c := servertest.Start(t, 3)
-		names := func(token, member string) bool {
-			time.Sleep(10 * time.Second)
-			status := succeeds(as(t, c.Address(0), token).Status(t.Context(), c.Address(0)))(t)
-			return strings.Contains(fmt.Sprint(status.Warnings), member+": it had not heard of the first user")
-		}
-		time.Sleep(10 * time.Second)
-		c.Stop(2)
-		if names("", "n3") {
-			t.Error("a warning without users")
-		}
-		boss := defineUser(t, c.Dial(), "boss", firn.RoleAdmin)
-		if !names(boss, "n3") || names(boss, "n2") {
-			t.Error("want a warning about n3 only")
-		}
-		if names(defineUser(t, as(t, c.Addresses, boss), "reader", firn.RoleRead), "n3") {
-			t.Error("a reader learns which member is open")
-		}
-		c.Run(2)
-		time.Sleep(time.Minute)
-		c.Stop(2)
-		if names(boss, "n3") {
-			t.Error("a warning about a member that has heard of the user")
-		}
-	})
 }

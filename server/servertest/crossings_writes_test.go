@@ -289,7 +289,7 @@ func (x *crossing) addUsers() {
 		if name != providerCrossingUser {
 			change.Token = new(firn.TokenHash(x.nodes.tokens[name]))
 		}
-		_, err := x.nodes.admin.Define(x.ctx, firn.UserDefinition, name, change.Source(), firn.Any)
+		_, err := x.nodes.admin.DefineWithOptions(x.ctx, firn.NewID(), firn.UserDefinition, name, change.Source(), firn.Any, firn.DefineOptions{Force: true})
 		x.expect(err)
 	}
 }
@@ -309,7 +309,7 @@ func (x *crossing) changeRights() {
 	}
 	x.say("the user %s becomes %+v", name, user)
 	change := firn.UserChange{Deny: &deny, Suspended: &user.suspended}
-	_, err := x.nodes.admin.Define(x.ctx, firn.UserDefinition, name, change.Source(), firn.Any)
+	_, err := x.nodes.admin.DefineWithOptions(x.ctx, firn.NewID(), firn.UserDefinition, name, change.Source(), firn.Any, firn.DefineOptions{Force: true})
 	x.expect(err)
 	x.model.users[name] = user
 	if before.suspended {

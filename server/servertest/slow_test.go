@@ -103,24 +103,3 @@ func TestAQueryThatOnlyWaitsIsSlow(t *testing.T) {
 		t.Errorf("%+v, %v", slow, err)
 	}
 }
-
-func TestEveryMemberRepeatsAWarningOfTheStart(t *testing.T) {
-	t.Parallel()
-	cluster := servertest.StartWith(t, 2, func(i int, c *server.Config) {
-		if i == 1 {
-			c.Warnings = []string{"a variable is misspelt"}
-		}
-	})
-	db := cluster.Dial()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
-	for i := 0; i < 2; time.Sleep(20 * time.Millisecond) {
-		status, err := db.Status(ctx, cluster.Address(i))
-		if err != nil {
-			t.Fatalf("node %d does not have the warning once: %v", i, err)
-		}
-		if strings.Count(strings.Join(status.Warnings, "\n"), "member n2: a variable is misspelt") == 1 {
-			i++
-		}
-	}
-}

@@ -21,7 +21,7 @@ func defineUser(t *testing.T, db *client.Client, name string, role firn.Role, st
 	token = firn.NewToken()
 	hash := firn.TokenHash(token)
 	change := firn.UserChange{Role: role, Streams: &streams, Token: &hash}
-	_, err := db.Define(t.Context(), firn.UserDefinition, name, change.Source(), firn.Any)
+	_, err := db.DefineWithOptions(t.Context(), firn.NewID(), firn.UserDefinition, name, change.Source(), firn.Any, firn.DefineOptions{Force: true})
 	if errors.Is(err, firn.ErrUnknown) {
 		// After a change of leaders, the first user locks out the retry of its own creation.
 		if _, _, refusal := db.Head(t.Context(), firn.Consistency{}); errors.Is(refusal, firn.ErrUnauthenticated) {
@@ -37,7 +37,7 @@ func defineUser(t *testing.T, db *client.Client, name string, role firn.Role, st
 // changeUser changes a user who is there.
 func changeUser(t *testing.T, db *client.Client, name string, c firn.UserChange) {
 	t.Helper()
-	if _, err := db.Define(t.Context(), firn.UserDefinition, name, c.Source(), firn.Exists); err != nil {
+	if _, err := db.DefineWithOptions(t.Context(), firn.NewID(), firn.UserDefinition, name, c.Source(), firn.Exists, firn.DefineOptions{Force: true}); err != nil {
 		t.Fatalf("the user %s: %v", name, err)
 	}
 }

@@ -81,7 +81,7 @@ erasures: true
 ---
 {group: tagged, query: {items: [{types: [Booked], tags: ["room:1"]}, {all: true}]}}
 ---
-{role: shop, allow: ["read,append:order-"], deny: "read:order-secret"}
+{role: shop, allow: ["read,append:order-"], deny: "read:order-secret", force: true}
 ---
 {limit: session, max_age: 30d12h, max_count: 10}
 ---

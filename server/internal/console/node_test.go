@@ -67,7 +67,7 @@ func (u user) must(_ any, err error) {
 func (u user) addUser(name string, change firn.UserChange) user {
 	u.token = firn.NewToken()
 	change.Token = new(firn.TokenHash(u.token))
-	u.define(firn.UserDefinition, name, string(change.Source()))
+	u.must(u.db.DefineWithOptions(u.Context(), firn.NewID(), firn.UserDefinition, name, change.Source(), firn.Any, firn.DefineOptions{Force: true}))
 	return u
 }
 

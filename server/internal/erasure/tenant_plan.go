@@ -6,11 +6,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/access"
 )
 
 // plan lists and counts the streams. It refuses a prefix that looks like a slip, also in a dry run.
@@ -26,7 +25,7 @@ func (t *tenant) plan(ctx context.Context, e *firn.Erasure, r *firn.EraseRequest
 		switch {
 		case len(matches) == 0 && !r.Force:
 			return firn.Errorf(firn.ErrNotFound, "no stream begins with %q, so nothing was erased under any prefix; correct it, leave it out, or force the erasure", prefix)
-		case endsInWord(prefix) && !r.Force:
+		case access.EndsInWord(prefix) && !r.Force:
 			return errEndsInWord(prefix, matches)
 		case prefix == firn.Category(prefix)+"-" && !r.Force: // as "order-$tenant" is with an empty variable
 			return firn.Errorf(firn.ErrInvalid, "nothing was erased: the prefix %q is a whole category (streams: %d), which tenants may share; add the tenant's id, or force the erasure", prefix, matches[0].Streams)
@@ -44,8 +43,8 @@ func (t *tenant) plan(ctx context.Context, e *firn.Erasure, r *firn.EraseRequest
 func (t *tenant) matches(prefix string) []firn.ErasureMatch {
 	counts := prefixCounts{}
 	for i, _ := slices.BinarySearch(t.streams, prefix); i < len(t.streams) && strings.HasPrefix(t.streams[i], prefix); i++ {
-		if endsInWord(prefix) {
-			counts.add(throughSeparator(t.streams[i], len(prefix)))
+		if access.EndsInWord(prefix) {
+			counts.add(access.ThroughSeparator(t.streams[i], len(prefix)))
 		} else {
 			counts.add(prefix)
 		}
@@ -76,7 +75,7 @@ func (t *tenant) eventsOfOthers(writes []command.Write) (events uint64) {
 func (t *tenant) nearMisses(ctx context.Context) ([]firn.ErasureMatch, error) {
 	var ids []string
 	for _, prefix := range t.prefixes {
-		if id := withoutCategory(strings.TrimRightFunc(prefix, isSeparator)); id != "" && !slices.Contains(ids, id) {
+		if id := withoutCategory(strings.TrimRightFunc(prefix, access.IsSeparator)); id != "" && !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
 	}
@@ -94,7 +93,7 @@ func (t *tenant) nearMisses(ctx context.Context) ([]firn.ErasureMatch, error) {
 			return nil, err
 		}
 		if !erased {
-			counts.add(throughSeparator(stream, end))
+			counts.add(access.ThroughSeparator(stream, end))
 		}
 	}
 	return counts.sorted(), nil
@@ -113,23 +112,6 @@ func endOfID(stream string, ids []string) int {
 }
 
 func withoutCategory(name string) string { return name[strings.IndexByte(name, '-')+1:] }
-
-func isSeparator(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark) }
-
-func endsInWord(prefix string) bool {
-	last, _ := utf8.DecodeLastRuneInString(prefix)
-	return !isSeparator(last)
-}
-
-// throughSeparator cuts a name after the first separator from an offset on.
-func throughSeparator(name string, offset int) string {
-	i := strings.IndexFunc(name[offset:], isSeparator)
-	if i < 0 {
-		return name
-	}
-	_, size := utf8.DecodeRuneInString(name[offset+i:])
-	return name[:offset+i+size]
-}
 
 // prefixCounts counts streams under the first namedStreamsMax prefixes.
 type prefixCounts map[string]uint64

@@ -34,7 +34,7 @@ type policy struct {
 	audiences     []string
 	audienceClaim rawjson.Pointer
 	required      []rawjson.Pointer
-	boundTokens   string // acceptBound, refuseBound, or "": accept and warn
+	boundTokens   string // acceptBound, refuseBound, or "", which refuses too
 	groupsAsRoles string // "true", "false", or "": the file does not say
 	users         []mapping
 }
@@ -115,6 +115,7 @@ func parseFile(text []byte, dir string) (*file, error) {
 
 // addEntry adds an issuer for each name of an entry.
 func (r *fileReader) addEntry(n *yaml.Node) {
+	faults := r.Count()
 	f := r.fields(n, "an issuer", "issuer", "audience", "users", "keys?", "ca?", "console?",
 		"discovery?", "token-file?", "audience-claim?", "required-claims?", "bound-tokens?", "groups-as-roles?")
 	names := r.texts(f["issuer"], "issuer")
@@ -137,6 +138,21 @@ func (r *fileReader) addEntry(n *yaml.Node) {
 			r.checkURL(f["issuer"], is.discoveredName)
 		}
 		r.file.all = append(r.file.all, is)
+	}
+	if r.Count() == faults { // an entry that was not understood may only look unsafe
+		r.checkEntries(f["users"], r.file.all[len(r.file.all)-len(names):])
+	}
+}
+
+// checkEntries reports each unsafe entry of users once, whichever name of the issuer shows it.
+func (r *fileReader) checkEntries(users *yaml.Node, names []*issuer) {
+	for i, n := range r.Items(users, "users") {
+		for _, is := range names {
+			if fault := is.checkEntry(&is.users[i]); fault != "" {
+				r.Fault(n, "%s", fault)
+				break
+			}
+		}
 	}
 }
 

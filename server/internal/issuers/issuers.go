@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,7 +25,6 @@ type Issuers struct {
 	file       atomic.Pointer[file]
 	generation atomic.Uint64 // grows after the file or a provider's keys have changed
 	cache      cache
-	noticed    sync.Map // the warning for each notice
 	reloading  sync.Mutex
 }
 
@@ -36,7 +36,7 @@ func New(ctx context.Context, path string, now func() time.Time, log *slog.Logge
 	return s
 }
 
-// Check returns what is wrong with an issuers file, or else what is unsafe in it. It uses no network.
+// Check returns what is wrong with an issuers file, or else its warnings. It uses no network.
 func Check(path string) (warnings []string, _ error) {
 	f, err := readFile(path)
 	if err != nil {
@@ -87,6 +87,9 @@ func (s *Issuers) changed() {
 	default:
 	}
 }
+
+// Warnings returns those of the file. They name issuers and users, so they are only for operators.
+func (s *Issuers) Warnings() []string { return slices.Clone(s.file.Load().warnings) }
 
 // Digest is equal on nodes that turn the same tokens into the same actors.
 func (s *Issuers) Digest() string { return s.file.Load().digest }

@@ -29,8 +29,8 @@ func (p *policy) checkKind(header *jose.Header, claims *rawjson.Value) error {
 		return refusal("the token is a logout token, which ends a session; send an access token")
 	case kind == "secevent+jwt":
 		return refusal("the token is a security event token, which reports a change to an account; send an access token")
-	case p.boundTokens == refuseBound && has(claims, confirmation):
-		return refusal("the token is bound to a key (it has the claim cnf), which Firn cannot check, and the issuers file refuses such tokens; request one without DPoP or a certificate binding")
+	case p.boundTokens != acceptBound && has(claims, confirmation):
+		return refusal("the token is bound to a key (it has the claim cnf), which Firn cannot check; request one without DPoP or a certificate binding, or set bound-tokens: accept in the issuers file")
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ func TestKindsOfTokens(t *testing.T) {
 	t.Parallel()
 	key := jose.JSONWebKey{Key: ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))}
 	keys := issuerstest.File(t, fmt.Sprintf(`{"keys":[%s]}`, must(json.Marshal(key.Public()))))
-	s := trust(t, fmt.Sprintf("- {issuer: i, audience: firn, keys: %q, bound-tokens: refuse, users: %s}", keys, anybody))
+	s := trust(t, fmt.Sprintf("- {issuer: i, audience: firn, keys: %q, users: %s}", keys, anybody))
 	token := func(kind jose.ContentType, more claims) *Token {
 		all := claims{"iss": "i", "aud": "firn", "sub": "ann", "exp": time.Now().Unix() + 3600}
 		maps.Copy(all, more)

@@ -17,7 +17,7 @@ type mapping struct {
 	tenant  rawjson.Pointer // root: none
 	subject rawjson.Pointer // root: none
 
-	allowsAnyone, allowsEmail bool // the operator wants no warning of that
+	allowsAnyone, allowsEmail bool // see checkEntry
 }
 
 // condition holds if a claim has one of the values, or is a list with one.

@@ -29,7 +29,7 @@ func TestTemplates(t *testing.T) {
 	t.Parallel()
 	p := issuerstest.Start(t)
 	trustKeyOf := func(issuer string) *trusting {
-		return trust(t, fmt.Sprintf("- {issuer: [%q, %q], audience: firn, keys: %q, users: [{user: u, tenant: /tid}]}\n"+
+		return trust(t, fmt.Sprintf("- {issuer: [%q, %q], audience: firn, keys: %q, users: [{user: u, tenant: /tid, allow-anyone: true}]}\n"+
 			"- {issuer: %q, audience: firn, keys: %[3]q, users: [{user: staff}]}",
 			entraV2, entraV1, keysFile(t, p, fmt.Sprintf(`"issuer":%q,`, issuer)), withTenant(entraV2, globex)))
 	}

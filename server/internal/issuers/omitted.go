@@ -1,7 +1,6 @@
 package issuers
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn/internal/encoding/rawjson"
@@ -32,24 +31,19 @@ func mayOmitRoles(claims *rawjson.Value) bool {
 
 // testsOmitted reports whether a condition is about a claim that was left out.
 func (p *policy) testsOmitted(c *condition, claims *rawjson.Value) bool {
-	if c.claim.String() == roles.String() && mayOmitRoles(claims) && p.rolesAreGroups(c.values) {
+	if c.claim.String() == roles.String() && mayOmitRoles(claims) && p.groupsAsRoles != "false" {
 		return true
 	}
 	return isOmitted(claims, c.claim)
 }
 
-// rolesAreGroups judges by the names if the file does not say. Where these could be app roles too,
-// [Issuers.inspect] warns.
-func (p *policy) rolesAreGroups(names []string) bool {
-	if p.groupsAsRoles != "" {
-		return p.groupsAsRoles == "true"
-	}
-	return slices.ContainsFunc(names, func(name string) bool { return isGUID(name) || strings.ContainsAny(name, `\ `) })
-}
-
 func errOmitted(claim rawjson.Pointer) error {
+	remedy := "map app roles in place of groups"
+	if claim.String() == roles.String() {
+		remedy = "set groups-as-roles: false in that file if the provider does not send groups as roles (emit_as_roles)"
+	}
 	return refusal("the issuers file needs the claim %s, which the provider has left out of the token, as Entra does for a person in more than 200 groups (groups overage); "+
-		"map app roles in place of groups, or have the provider send only the groups that are assigned to the application", claim)
+		"%s, or have the provider send only the groups that are assigned to the application", claim, remedy)
 }
 
 func (p *policy) checkRequired(claims *rawjson.Value) error {

@@ -39,7 +39,7 @@ func TestOmittedClaims(t *testing.T) {
 		{"/roles: outside", "groups-as-roles: true", claims{"_claim_names": overage}, leftOut},
 		{"/roles: outside", "groups-as-roles: true", nil, "employee::ann"},
 		{"/roles: " + acme, "groups-as-roles: false", claims{"_claim_names": overage}, "employee::ann"},
-		{"/roles: " + acme, "", claims{"_claim_names": overage}, leftOut},
+		{"/roles: outside", "", claims{"_claim_names": overage}, leftOut},
 		{"/roles: outside", "required-claims: /roles", claims{"_claim_names": overage}, "no claim /roles"},
 		{"/groups: outside", "required-claims: [/sub, /groups]", nil, "no claim /groups"},
 		{"/groups: outside", "required-claims: /groups", claims{"_claim_names": overage}, leftOut},

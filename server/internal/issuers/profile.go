@@ -19,7 +19,9 @@ type profile struct {
 	// Only for a shared issuer, at which strangers can get a token with Firn's audience.
 	strangers string
 	marker    string   // a claim that shows such an issuer under any name; "": none
-	owned     []string // the claims whose values they cannot choose; a warning advises the first
+	owned     []string // the claims whose values they cannot choose; a refusal advises the first
+
+	ownedSubject *regexp.Regexp // the values of /sub that they cannot choose; nil: all
 }
 
 const (
@@ -55,15 +57,24 @@ var profiles = []profile{
 	},
 	{
 		// Not job_workflow_ref, since anybody can call a public workflow. Not actor, since a person's
-		// comment can start a stranger's workflow.
-		name:      regexp.MustCompile(`^https://token\.actions\.githubusercontent\.com$`),
-		strangers: "workflows of any repository", marker: "/repository_owner",
+		// comment can start a stranger's workflow. A repository chooses which claims its subject has.
+		name:         regexp.MustCompile(`^https://token\.actions\.(githubusercontent|[^/]+\.ghe)\.com(/|$)|/_services/token$`),
+		ownedSubject: regexp.MustCompile(`(^|:)(repo|repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref):`),
+		strangers:    "workflows of any repository", marker: "/repository_owner",
 		owned: []string{"/repository_id", "/repository_owner_id", "/repository", "/repository_owner", "/enterprise_id", "/enterprise", "/workflow_ref", "/sub"},
 	},
 	{
 		name:      regexp.MustCompile(`^https://gitlab\.com$`),
 		strangers: "any account or pipeline on GitLab.com", chosenEmail: true,
 		owned: []string{"/project_id", "/namespace_id", "/project_path", "/namespace_path", "/groups_direct", "/email", "/sub"},
+	},
+	{
+		name: regexp.MustCompile(`^https://agent\.buildkite\.com$`), strangers: "pipelines of any Buildkite organization",
+		owned: []string{"/organization_slug", "/organization_id", "/pipeline_id", "/cluster_id", "/sub"},
+	},
+	{
+		name: regexp.MustCompile(`^https://app\.(eu\.)?terraform\.io$`), strangers: "runs of any HCP Terraform organization",
+		owned: []string{"/terraform_organization_id", "/terraform_organization_name", "/terraform_project_id", "/terraform_workspace_id", "/terraform_full_workspace", "/sub"},
 	},
 	{
 		name:      regexp.MustCompile(`^https://(kubernetes\.default\b|oidc\.eks\.|container\.googleapis\.com/|[^/]*\.(prod-aks\.azure\.com|azmk8s\.io)\b)`),

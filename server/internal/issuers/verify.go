@@ -76,11 +76,10 @@ func (s *Issuers) verify(token *parsed, now time.Time) (access.Actor, error) {
 	if err != nil {
 		return access.Actor{}, err
 	}
-	actor, err := m.actorOf(claims)
-	if err == nil {
-		s.inspect(is, m, claims)
+	if err := is.checkMatch(m, claims); err != nil {
+		return access.Actor{}, err
 	}
-	return actor, err
+	return m.actorOf(claims)
 }
 
 // validClaims returns the claims of a token that the issuer has made for calls to Firn.

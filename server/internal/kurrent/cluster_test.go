@@ -103,7 +103,7 @@ func checkForwarding(s *session, leader string) {
 
 func checkRights(root, s *session) {
 	root.write("secret-1", "S")
-	root.setMetadata("secret-1", anyState, `{"$acl":{"$r":"ada"}}`)
+	root.setMetadata("secret-1", anyState, `{"$acl":{"$r":"$all"}}`)
 	for _, stream := range []string{"secret-1", "$$secret-1", "$ce-secret", "$users"} {
 		s.equal(s.read(whole(stream)), codes.PermissionDenied)
 	}

@@ -23,14 +23,14 @@ func (s *session) setMetadata(stream string, state int64, document string) strin
 
 func TestMetadataIsOneEventWithItsOwnRevision(t *testing.T) {
 	s := newSession(t)
-	const document = `{"$tb": 1, "$maxCount": 3, "$maxAge": 3600, "$acl": {"$r":"ada"}}`
+	const document = `{"$tb": 1, "$maxCount": 3, "$maxAge": 3600, "$acl": {"$r":"$all"}}`
 	first := event(firn.TypeMetadata, document)
 	s.equal(s.append("$$"+s.name, noStream, first), "at 0")
 	s.equal(s.append("$$"+s.name, noStream, first), "at 0")
 	s.write(s.name, "A", "B")
 	s.equal(s.read(whole(s.name)), "B")
 	info := must(s.native().Stream(s.ctx, s.name, firn.Point{}))
-	s.equal([]any{info.MaxCount, info.MaxAge, string(info.Metadata)}, `[3 1h0m0s {"$acl":{"$r":"ada"}}]`)
+	s.equal([]any{info.MaxCount, info.MaxAge, string(info.Metadata)}, `[3 1h0m0s {"$acl":{"$r":"$all"}}]`)
 
 	s.equal(s.setMetadata(s.name, noStream, `{"$tb":2}`), "conflict at 0")
 	for _, bad := range []string{`{"$tb":2,"$maxAge":"long"}`, `{"$maxCount":-1}`, `{"$tb":1.5}`, `[]`} {
@@ -41,6 +41,26 @@ func TestMetadataIsOneEventWithItsOwnRevision(t *testing.T) {
 	s.equal(s.read(whole(s.name)), "B C D E")
 	s.equal(s.read(whole("$$"+s.name)), "0"+document+" 1{}")
 	s.equal(s.read(from("$$"+s.name, 1)), "1{}")
+}
+
+func TestACLIsRefused(t *testing.T) {
+	s := newSession(t)
+	s.write(s.name, "A")
+	for _, acl := range []string{`{"$r":"$admins"}`, `{"$r":"$all","$w":["ada"]}`, `{"$d":[]}`, `"$systemStreamAcl"`, `{"read":"ada"}`, `{"$r":"ada"},"$acl":{}`} {
+		s.equal(s.setMetadata(s.name, anyState, `{"$maxCount":5,"$acl":`+acl+`}`), codes.InvalidArgument)
+	}
+	for i, acl := range []string{`{}`, `null`, `{"$r":"$all","$w":["ada","$all"],"$d":null}`, `"$userStreamAcl"`} {
+		s.equal(s.setMetadata(s.name, anyState, `{"$acl":`+acl+`}`), fmt.Sprint("at ", i))
+	}
+	must(s.native().Change(s.ctx, s.name, firn.Any, firn.Metadata{Data: []byte(`{"$acl":{"$r":["bo","ada"],"$w":["ada"]}}`)}))
+	s.equal(s.setMetadata(s.name, anyState, `{"$maxCount":5,"$acl":{"$w":"ada","$r":["ada","bo"]}}`), "at 5")
+	s.equal(s.setMetadata(s.name, anyState, `{"$acl":{"$w":"ada","$r":"ada"}}`), codes.InvalidArgument)
+
+	for _, stream := range []string{"$settings", "$$$all", "$$$ce-order", "$authorization-policy-settings", "$policies"} {
+		if got := s.append(stream, anyState, event("$settings", `{"$userStreamAcl":{"$r":"$admins"},"$acl":{"$r":"$admins"}}`)); strings.HasPrefix(got, "at ") {
+			t.Errorf("%s took an ACL", stream)
+		}
+	}
 }
 
 func TestChangesThroughOtherDoorsAreMetadata(t *testing.T) {

@@ -25,6 +25,9 @@ type Callers struct {
 	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
 	source   tableSource
 
+	recording  sync.Mutex  // held while the record of whether the next start must wait changes
+	awaitsUser atomic.Bool // see AwaitFirstUser
+
 	mu      sync.Mutex
 	running map[*watch]struct{}
 }

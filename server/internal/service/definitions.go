@@ -103,10 +103,8 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	}
 	item := &command.Define{Actor: []byte(author.name), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expectation(r.Engine)}
 	switch class {
-	case firn.UserDefinition:
-		text, err = s.Callers.changeUser(r.Engine, item, text)
-	case firn.RoleDefinition:
-		text, err = s.Callers.changeRole(r.Engine, item, text)
+	case firn.UserDefinition, firn.RoleDefinition:
+		text, err = changeAccess(ctx, s, r, item, text, change.Force)
 	default:
 		if item.Body, err = s.definer.nextBody(ctx, r, &change, text); err == nil {
 			err = s.definer.checkTogether(ctx, r.Engine, author, change.Force, *item)

@@ -33,6 +33,27 @@ func (c *Callers) IsJoining() bool {
 	return j != nil && !j.caughtUp.Load()
 }
 
+// AwaitFirstUser makes calls wait for the leader for as long as this node knows no user, because one may be
+// created at any moment. record makes the next start wait too.
+func (c *Callers) AwaitFirstUser(record func() error) error {
+	c.recording.Lock()
+	defer c.recording.Unlock()
+	if c.awaitsUser.Load() {
+		return nil
+	}
+	if err := record(); err != nil {
+		return err
+	}
+	c.awaitsUser.Store(true)
+	return nil
+}
+
+// AwaitsFirstUser reports whether the cluster may have a user, though this node knows none.
+func (c *Callers) AwaitsFirstUser() bool {
+	t := c.latest.Load()
+	return c.awaitsUser.Load() && (t == nil || t.Access != security.Users)
+}
+
 // isFounding reports whether this node waits for the first election of its cluster, as far as it
 // can tell. It has nothing of a cluster to give away.
 func (s *Service) isFounding() bool {
@@ -54,7 +75,8 @@ func (c *Callers) noteCaughtUp(r *Replica) {
 
 // checkJoined returns an error if this node cannot tell yet what a caller may do.
 func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error {
-	if !s.Callers.IsJoining() || s.options.Access.Decide(caller) {
+	knowsUsers := !s.Callers.IsJoining() && !s.Callers.AwaitsFirstUser()
+	if knowsUsers || s.options.Access.Decide(caller) {
 		return nil
 	}
 	limited, cancel := context.WithTimeout(ctx, joiningWait)
@@ -107,7 +129,13 @@ func (b *background) finishJoining() error {
 			return err
 		}
 	}
-	err := r.Joining.Finish()
+	callers := b.service.Callers
+	callers.recording.Lock()
+	defer callers.recording.Unlock()
+	var err error
+	if !callers.AwaitsFirstUser() { // otherwise the record is needed again
+		err = r.Joining.Finish()
+	}
 	r.Joining.finished = err == nil
 	return err
 }

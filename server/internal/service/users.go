@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -8,8 +9,53 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/server/internal/security"
 )
+
+// changeAccess completes the change of a user or a role, and makes sure that it will protect what it is meant to.
+func changeAccess(ctx context.Context, s *Service, r *Replica, item *command.Define, text []byte, force bool) (shown []byte, err error) {
+	if item.Class == command.ClassUser {
+		shown, err = s.Callers.changeUser(r.Engine, item, text)
+	} else {
+		shown, err = s.Callers.changeRole(r.Engine, item, text)
+	}
+	if err != nil || len(item.Body) == 0 {
+		return shown, err
+	}
+	stored, _ := r.Engine.Definition(item.Class, string(item.Name))
+	if !force {
+		if err := access.CheckPrefixes(ctx, s, ownRules(item.Class, stored.Body), ownRules(item.Class, item.Body), "add --force"); err != nil {
+			return nil, err
+		}
+	}
+	if isFirstUser(r.Engine, item) {
+		err = r.Log.CloseMembers(ctx)
+	}
+	return shown, err
+}
+
+// ownRules returns the rules in the body of a user or a role, with a user's streams. An unreadable body has none.
+func ownRules(class command.Class, body []byte) (rules firn.Rules) {
+	if class == command.ClassRole {
+		rules, _ = firn.ParseRules(body)
+	} else if u, err := security.ParseUser("", body); err == nil {
+		rules = u.Rules
+		for _, prefix := range u.Streams {
+			rules.Allow = append(rules.Allow, firn.Rule{Prefix: prefix})
+		}
+	}
+	return rules
+}
+
+// isFirstUser is false for a first user that is no admin, which the engine refuses.
+func isFirstUser(e *engine.Engine, item *command.Define) bool {
+	if users, _ := e.Definitions(command.ClassUser); item.Class != command.ClassUser || len(users) > 0 {
+		return false
+	}
+	u, err := security.ParseUser("", item.Body)
+	return err == nil && u.Role == firn.RoleAdmin
+}
 
 // changeUser completes the change of a user. The body becomes the new state of
 // the user, on the condition that the user has not changed since it was read.

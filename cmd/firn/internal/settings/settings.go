@@ -3,14 +3,11 @@
 package settings
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 )
 
 // Source is where a setting got its value.
@@ -64,25 +61,6 @@ func (s *Settings) ReadEnvironment(env func(string) string) (err error) {
 		}
 	})
 	return err
-}
-
-// UnknownVariables has a warning for each NAME=VALUE that has the prefix but names no setting.
-// It leaves the values out, which may be secrets.
-func (s *Settings) UnknownVariables(environ []string) (warnings []string) {
-	for _, entry := range slices.Sorted(slices.Values(environ)) {
-		variable, value, _ := strings.Cut(entry, "=")
-		suffix, isOurs := strings.CutPrefix(strings.ToUpper(variable), s.prefix)
-		name := flagName(suffix)
-		if !isOurs || value == "" || s.flags.Lookup(name) != nil && s.Variable(name) == variable {
-			continue
-		}
-		warning := fmt.Sprintf("the variable %.100s is not a known setting, and is ignored", variable)
-		if nearest := cmdline.NearestFlag(s.flags, name); nearest != "" {
-			warning += "; did you mean " + s.Variable(nearest) + "?"
-		}
-		warnings = append(warnings, warning)
-	}
-	return warnings
 }
 
 // flagName spells a name as flags are spelled.

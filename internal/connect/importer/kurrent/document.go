@@ -106,7 +106,7 @@ func integer(text string, limit int64) (int64, error) {
 
 func (d *document) setACL(value []byte) error {
 	rights, err := looseMembers(value)
-	d.hasACL = len(rights) > 0
+	d.hasACL = slices.ContainsFunc(rights, func(right jsonline.Member) bool { return kurrentdb.Restricts(right.Value) })
 	for _, right := range rights {
 		if !slices.Contains([]string{"$r", "$w", "$d", "$mr", "$mw"}, right.Name) || !isRoles(right.Value) {
 			return errors.New("not an ACL")

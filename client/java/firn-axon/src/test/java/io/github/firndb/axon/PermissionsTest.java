@@ -93,7 +93,7 @@ class PermissionsTest {
   }
 
   private FirnEventStorageEngine engineWith(String rules) {
-    String token = createUser(user + " " + rules.replace("P", prefix));
+    String token = createUser(user + " --force " + rules.replace("P", prefix));
     return new FirnEventStorageEngine(server.client().withToken(token), CONVERTER, prefix);
   }
 
