@@ -4,7 +4,6 @@ package servertest_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"log/slog"
 	"net/http"
