@@ -84,7 +84,7 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 				return usage("--plan %.64q is not a fingerprint; use the one that firn apply --dry-run prints", o.accepted.Fingerprint)
 			}
 			if !cmd.Flags().Changed("examples") {
-				o.examples = examplesFor(c.terminalOut)
+				o.examples = examplesFor(c.terminalOut && c.terminalErr)
 			}
 			o.timed = cmd.Flags().Changed("timeout")
 			return c.connected(cmd, func(s *session) error { return o.run(s, set) })

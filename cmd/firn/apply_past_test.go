@@ -103,7 +103,7 @@ func TestAChangedPastNeedsConfirmation(t *testing.T) {
 	o := startWithOrders(t)
 	o.want(exitDone, `"applied":true`, "apply", definitions(t, ordersView(orderRules, "")))
 	dir := definitions(t, ordersView(delivered, ""))
-	o.want(exitOther, `order-1: at @2, status "held" → "delivered"`, "apply", dir, "-o", "text")
+	o.want(exitOther, `order-1: at @2, status "held" → "delivered"`, "apply", "--examples=3", dir, "-o", "text")
 	r := o.run("", "apply", dir, "--examples", "0")
 	if !strings.Contains(r.out, "the past of 1 row changes, from 2") || strings.Contains(r.out, "order-1") {
 		t.Errorf("without examples: %s", r.out)

@@ -99,7 +99,7 @@ func TestARenameOnThreeNodesUnderLoad(t *testing.T) {
 	}
 
 	awaitMore()
-	o.want(exitOther, "! view pay: 500 of 500 rows change, sum ", "apply", definitions(t, payView("amount"), amountToCents), "-o", "text")
+	o.want(exitOther, "! view pay: 500 of 500 rows change, sum ", "apply", "--examples=3", definitions(t, payView("amount"), amountToCents), "-o", "text")
 	awaitMore()
 	both := definitions(t, payView("cents"), amountToCents)
 	o.want(exitDone, "view pay: 0 of 500 rows change", "apply", both, "--wait=false", "-o", "text")
@@ -116,7 +116,7 @@ func TestAPlanComparesAndShowsDecimals(t *testing.T) {
 		return file(t, "view: invoices\ncategory: invoice\non: {Issued: "+rule+"}\ncolumns: {total: decimal}\n")
 	}
 	o.want(exitDone, "invoice-1", "append", "invoice-1", "--type", "Issued", "--data", `{"total": 10.10}`)
-	o.want(exitDone, `invoice-1: {"total":10.1}`, "apply", view("$event.data"), "-o", "text")
+	o.want(exitDone, `invoice-1: {"total":10.1}`, "apply", "--examples=3", view("$event.data"), "-o", "text")
 	o.want(exitOther, "1 of 1 row changes", "apply", view("$event.data | .total += 0.01"), "--dry-run", "-o", "text")
 	o.want(exitOther, "1 of 1 row changes", "apply", view("$event.data | .total += 1e-30"), "--dry-run", "-o", "text")
 }
@@ -195,7 +195,7 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 	admin := add("boss", "--role", "admin")
 	blind, reader := add("ci", "--allow", "define", admin), add("full", "--allow", "define", "--allow", "read", admin)
 	dir := definitions(t, payView("amount"), "{type: Paid, schema: {properties: {amount: {type: integer}}}}", "{group: mail, category: pay}")
-	o.want(exitOther, secret, "apply", dir, reader)
+	o.want(exitOther, secret, "apply", "--examples=3", dir, reader)
 	o.want(exitOther, "would refuse 1 pending schedule", "apply", dir, reader)
 
 	for _, call := range []struct {

@@ -170,7 +170,7 @@ func (s skipping) readersSeeTheSkippedTime() {
 		s.wantHTTP("POST", s.URLs[2]+"/v1/sql", `{"sql":"SELECT n FROM visits","at":"`+at+`"}`, "[[1]]")
 	}
 	s.want(exitDone, `"days":1`, "sql", fmt.Sprintf("SELECT CAST((min(unixepoch('now'), unixepoch(now())) - %d) / 86400 AS integer) AS days", between.Unix()))
-	s.want(exitOther, "visit-1", "apply", "--dry-run", definitionsDir(s.t, "{limit: visit, max_age: 1d}"))
+	s.want(exitOther, "visit-1", "apply", "--examples=3", "--dry-run", definitionsDir(s.t, "{limit: visit, max_age: 1d}"))
 	s.want(exitDone, "", "apply", definitionsDir(s.t, "{group: recent, category: visit, from: 1d}"))
 	s.want(exitDone, `"lag":1`, "group", "show", "recent")
 	s.must(s.DB.Change(s.t.Context(), "visit-1", firn.Any, firn.Limits{MaxAge: 5 * oneDay}))

@@ -52,7 +52,7 @@ func TestDestructiveCommandsAsk(t *testing.T) {
 		{"group rewind idle --to start", "delivers 10 events again"},
 		{"schedule delete k/1 other", "cancels 1 schedule,"},
 		{"schedule delete --prefix k/", "cancels 1 schedule,"},
-		{"apply " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
+		{"apply --examples 3 " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
 		{"scavenge", "Remove 7 hidden events"},
 	} {
 		o.want(exitDone, "", words(test.line+" --dry-run --confirm --yes")...)

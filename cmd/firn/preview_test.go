@@ -46,7 +46,11 @@ func TestPreviewKnowsSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	says := func(line, part string) { t.Helper(); o.want(exitDone, part, words(line)...) }
+	says := func(line, part string) {
+		t.Helper()
+		o.terminal = strings.Contains(part, "→") // only a terminal gets values
+		o.want(exitDone, part, words(line)...)
+	}
 	save("a", fold.Version(nil), 3)
 	save("own", firn.FoldVersion{1}, 2)
 	says("truncate a-1 --before 3 --dry-run", "fold own: complete snapshots preserve 1 state")
@@ -158,7 +162,7 @@ func TestOnlyADecisionWaitsForLongReplays(t *testing.T) {
 	o, _ := startCounting(t)
 	o.want(exitDone, "", "view", "create", file(t, "{view: v, category: a, fold: a, columns: {n: integer}}"))
 	o.run(strings.Repeat(`{"type":"C","data":{}}`+"\n", 2000), "append", "a-1", "--stdin")
-	o.want(exitDone, "view v: 1 of 1 row changes, n 2010 → 2009", words("truncate a-1 --before 1 --dry-run --timeout 1m")...)
+	o.want(exitDone, "view v: 1 of 1 row changes, in n", words("truncate a-1 --before 1 --dry-run --timeout 1m")...)
 	o.want(exitDone, "view v: could not count the effect: its rows may change", words("truncate a-1 --before 1 --timeout 1m")...)
 }
 

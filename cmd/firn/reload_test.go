@@ -128,6 +128,18 @@ func TestUnitReloadsNothing(t *testing.T) {
 	}
 }
 
+func TestReloadRefusesChangedProtections(t *testing.T) {
+	t.Parallel()
+	path := settingsFile(t, "audit: true\n")
+	n := startUnit(t, unitSocket(t), "--config", path)
+	for text, want := range map[string]string{"require-user: true": `did you mean "require-users"?`, "require-users: true": "restart the node"} {
+		putFile(t, path, text)
+		n.reload(exitUsage, want)
+	}
+	putFile(t, path, "audit: true\ncache: 1GiB")
+	n.reload(exitDone, "nothing to reload")
+}
+
 // systemd lets a reload begin as soon as the process exists.
 func TestUnitWaitsForTheSocket(t *testing.T) {
 	t.Parallel()

@@ -176,7 +176,7 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 		if o.stopOnEOF {
 			s.ctx = untilEOF(s.ctx, s.in)
 		}
-		return runServe(s, config, o.file)
+		return runServe(s, config, settings, o.file)
 	})
 }
 
@@ -283,7 +283,7 @@ func parseRate(text string) (uint64, error) {
 // may be what hangs.
 const closePatience = 10 * time.Second
 
-func runServe(s *session, config server.Config, file string) error {
+func runServe(s *session, config server.Config, settings serveSettings, file string) error {
 	log := config.Logger.With("node", config.ID)
 	// A reload that is requested during the start waits for it.
 	hangUps, ignore := reloadSignals(config.TLS != "" || config.Issuers != "" || file != "")
@@ -310,7 +310,7 @@ func runServe(s *session, config server.Config, file string) error {
 	defer announced.Wait()
 	defer cancel()
 	if socket != nil {
-		go reload.Serve(socket, func() reload.Outcome { return reloadNode(n, &config, file) })
+		go reload.Serve(socket, func() reload.Outcome { return reloadNode(n, &config, settings, file) })
 	}
 	for running := true; running; {
 		select {
@@ -321,7 +321,7 @@ func runServe(s *session, config server.Config, file string) error {
 			log.Info("stopping")
 			return n.Close()
 		case <-hangUps:
-			reloadNode(n, &config, file)
+			reloadNode(n, &config, settings, file)
 		case <-n.Failed():
 			running = false
 		}

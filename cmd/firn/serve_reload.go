@@ -36,11 +36,15 @@ func reloadSocket(path string, log *slog.Logger) net.Listener {
 }
 
 // reloadNode reloads the issuers even if the certificates are unusable. The node logs both outcomes.
-func reloadNode(n local.Node, config *server.Config, file string) reload.Outcome {
+func reloadNode(n local.Node, config *server.Config, settings serveSettings, file string) reload.Outcome {
+	var failures, warnings []string
 	if file != "" {
 		config.Logger.Info("only certificates and issuers are reloaded; changed settings need a restart", "node", config.ID, "config", file)
+		if err := settings.CheckUnchanged(file, serveProtections); err != nil {
+			config.Logger.Error("the node keeps its previous settings", "node", config.ID, "error", err)
+			failures = append(failures, "the node keeps its previous settings: "+err.Error())
+		}
 	}
-	var failures, warnings []string
 	if err := n.ReloadCertificates(); err != nil {
 		failures = append(failures, "the node keeps its previous certificates: "+err.Error())
 	}

@@ -168,7 +168,7 @@ func TestUpApplyUsesOnlyItsOwnCluster(t *testing.T) {
 	u.says("give firn up a --token-file")
 	u = startUp(t, false, nil, "--apply", dir, "--dir", data, "--token-file", file(t, admin.Token))
 	u.ends(exitOther)
-	u.says("sum 11 → 22", "start firn up without --apply", "--yes --addr 127.0.0.1:", "--token-file")
+	u.says("changes, in sum", "start firn up without --apply", "--yes --addr 127.0.0.1:", "--token-file")
 }
 
 func TestUpWatchOutlastsBrokenFiles(t *testing.T) {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -34,7 +35,7 @@ func startShop(t *testing.T) *overTCP {
 func plannedNotes(t *testing.T, o *overTCP, args ...string) []string {
 	t.Helper()
 	var plan deploy.Report
-	r := o.run("", append([]string{"apply", "--dry-run", "--yes"}, args...)...)
+	r := o.run("", append([]string{"apply", "--dry-run", "--yes", "--examples=3"}, args...)...)
 	if err := json.Unmarshal([]byte(r.out), &plan); err != nil || r.status != exitDone {
 		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
 	}
@@ -106,7 +107,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		subject, path := kind+" "+kind[:1]+": ", file(t, test.text)
 		dir := definitions(t, test.text, "{test: t, given: ["+strings.Join(shopEvents, ",")+"], expect: [{sql: SELECT 1 AS n, equals: [{n: 1}]}]}")
 		planned := plannedNotes(t, o, dir)
-		for _, args := range [][]string{{kind, "check", path}, {"apply", dir, "--dry-run", "-o", "text"}, {"test", dir}} {
+		for _, args := range [][]string{{kind, "check", path}, {"apply", dir, "--dry-run", "--examples=3", "-o", "text"}, {"test", dir}} {
 			r := o.run("", append(args, "--fail-on-warning")...)
 			if got := example.ReplaceAllString(strings.ReplaceAll(r.out, "\n        ", " ")+r.err, "first in …"); !strings.Contains(got, test.want) || (r.status == exitDone) != (test.want == "") {
 				t.Errorf("%s\nfirn %s: exit %d: %s\nwant %q", test.text, args[0], r.status, got, test.want)
@@ -121,6 +122,24 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 				t.Errorf("%s\nthe plan lacks %q, and has %q", test.text, note, planned)
 			}
 		}
+	}
+}
+
+// A plan is reviewed on a terminal, and applied by a pipeline.
+func TestPlanIsTheSameWithoutExamples(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	dir := definitions(t, `{fold: f, category: order, on: {Paid: '.n = ($event.data.text < "9") | .third = 10 / 3'}}`,
+		`{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}`)
+	var reviewed, piped deploy.Report
+	if err := errors.Join(
+		json.Unmarshal([]byte(o.run("", "apply", dir, "--dry-run", "--examples=3").out), &reviewed),
+		json.Unmarshal([]byte(o.run("", "apply", dir, "--dry-run").out), &piped),
+	); err != nil {
+		t.Fatal(err)
+	}
+	if notes := strings.Join(piped.Notes, "\n"); reviewed.Fingerprint != piped.Fingerprint || !strings.Contains(notes, "as text") || strings.Contains(notes, `"10"`) {
+		t.Errorf("reviewed: %q\npiped: %q", reviewed.Notes, piped.Notes)
 	}
 }
 
@@ -142,7 +161,7 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 		"{limit: invoices, max_count: 5}":                                   `did you mean "invoice"?`,
 		"{limit: session, max_age: 6m}":                                     "max_age: 6m is 6 minutes",
 		"{limit: session, max_age: 360s}":                                   "",
-		`{role: r, allow: [read], deny: ["read:Invoice-"]}`:                 `did you mean "invoice-"?`,
+		`{role: r, allow: [read], deny: ["read:Invoice-"], force: true}`:    `did you mean "invoice-"?`,
 		"{type: Payd, category: order, schema: {type: object}}":             `did you mean "Paid"?`,
 	} {
 		dir := definitions(t, text, "{test: t, given: ["+strings.Join(shopEvents, ",")+"], expect: [{sql: SELECT 1 AS n, equals: [{n: 1}]}]}")
@@ -200,8 +219,8 @@ func TestNotesFollowUpcasters(t *testing.T) {
 	if len(notes) != 1 || !strings.Contains(notes[0], "first in order-1/0 @1; did you mean $event.data.amounts?") {
 		t.Errorf("after a rename: %q", notes)
 	}
-	if notes := plannedNotes(t, o, dir, "--examples", "0"); len(notes) != 1 || strings.Contains(notes[0], "order-1") {
-		t.Errorf("without examples: %q", notes)
+	if r := o.run("", "apply", dir, "--dry-run"); !strings.Contains(r.out, "$event.data.amount") || strings.Contains(r.out+r.err, "order-1") {
+		t.Errorf("without a terminal: %s%s", r.out, r.err)
 	}
 	o.want(exitOther, "nothing was changed", "apply", dir, "--yes", "--fail-on-warning")
 	o.want(exitDone, `"applied":true`, "apply", dir, "--yes")
@@ -258,7 +277,7 @@ func TestErasureThatWouldBringBackAListIsNamed(t *testing.T) {
 	}
 	for rule, isHarmful := range map[string]bool{"replace: {/lines: null}": true, "data: all": true, "replace: {/lines: []}": false} {
 		text := "{upcaster: u, category: order, tags: [{type: Placed, key: order, value: stream}], personal: [{type: Placed, subject: order, " + rule + "}]}"
-		for _, args := range [][]string{{"upcaster", "check", file(t, text)}, {"apply", definitions(t, text, view), "--dry-run"}} {
+		for _, args := range [][]string{{"upcaster", "check", file(t, text)}, {"apply", definitions(t, text, view), "--dry-run", "--examples=3"}} {
 			r := o.run("", args...)
 			if strings.Contains(r.out+r.err, "earlier list would count again") != isHarmful || (r.status != exitDone) != isHarmful {
 				t.Errorf("%s, firn %s: exit %d: %s%s", rule, args[0], r.status, r.out, r.err)

@@ -147,8 +147,8 @@ func TestUsersComeWithAnImage(t *testing.T) {
 	p := servertest.SpawnWith(t, 3, shortLog)
 	open := p.Dial()
 	away := (p.Leader(t.Context(), open) + 1) % 3
-	p.Kill(away)
 	boss := p.DialWith(client.Options{Token: defineUser(t, open, "boss", firn.RoleAdmin)})
+	p.Kill(away)
 	ann := defineUser(t, boss, "ann", firn.RoleRead, "order-")
 	put(t, boss, "order-1", "cart-1")
 	stop, stopped := make(chan struct{}), make(chan struct{})

@@ -54,10 +54,13 @@ func (d *Doubts) Watch(ctx context.Context) context.Context {
 	})
 }
 
+// doubtNote has no stored value, so the name of the note is the same with and without examples.
+const doubtNote = "a rule treats amounts or times as text, or drops a fraction"
+
 // Notes returns the example, if there is one.
 func (d *Doubts) Notes() []string {
 	if d.example == "" {
 		return nil
 	}
-	return []string{"in a rule, " + d.example}
+	return []string{doubtNote + ": " + d.example}
 }

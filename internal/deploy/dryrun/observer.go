@@ -173,7 +173,7 @@ func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 	operands, rows := w.operandNotes(), w.rows.notes(w.options)
 	doubts := w.doubts.Notes()
 	if w.options.NoValues && doubts != nil {
-		doubts = []string{"a rule treats amounts or times as text, or drops a fraction"}
+		doubts = []string{doubtNote}
 	}
 	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), rows, w.roundedNotes(), doubts, w.fixed), err
 }

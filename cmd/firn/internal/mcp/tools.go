@@ -169,7 +169,7 @@ var tools = []*tool{
 		},
 	},
 	{
-		name: "check", words: []string{"apply", "-", "--dry-run"}, narrow: "check fewer definitions at once",
+		name: "check", words: []string{"apply", "-", "--dry-run", "--examples=3"}, narrow: "check fewer definitions at once",
 		about: "Try new or changed definitions on the stored events, and save nothing. The plan has example rows, failures, likely " +
 			"mistakes and the effects on what exists. See the pages guides/views, guides/folds and reference/apply.",
 		params: []param{
