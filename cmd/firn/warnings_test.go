@@ -129,7 +129,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 func TestPlanIsTheSameWithoutExamples(t *testing.T) {
 	t.Parallel()
 	o := startShop(t)
-	dir := definitions(t, `{fold: f, category: order, on: {Paid: '.n = ($event.data.text < "9") | .third = 10 / 3'}}`,
+	dir := definitions(t, `{fold: f, category: order, on: {Paid: '.n = $event.data.text + $event.data.text | .third = 10 / 3'}}`,
 		`{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}`)
 	var reviewed, piped deploy.Report
 	if err := errors.Join(
