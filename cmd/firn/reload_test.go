@@ -115,7 +115,9 @@ func TestUnitReloads(t *testing.T) {
 	n.reload(exitDone, issuers)
 	risky := fmt.Sprintf("- {issuer: 'http://%s', audience: firn, users: [{subject: /email, user: staff}]}", testPlaces(t, 1)[0].Client)
 	rename(settingsFile(t, risky), issuers)
-	n.reload(exitDone, "/email")
+	n.reload(exitUsage, "allow-email: true")
+	rename(settingsFile(t, "- {issuer: 'https://sts.windows.net/common/', keys: 'http://"+testPlaces(t, 1)[0].Client+"', audience: firn, users: [{user: staff}]}"), issuers)
+	n.reload(exitDone, "names a tenant by its id")
 }
 
 func TestUnitReloadsNothing(t *testing.T) {
@@ -124,6 +126,18 @@ func TestUnitReloadsNothing(t *testing.T) {
 	for range 2 { // the node survives the first
 		n.reload(exitDone, "nothing to reload")
 	}
+}
+
+func TestReloadRefusesChangedProtections(t *testing.T) {
+	t.Parallel()
+	path := settingsFile(t, "audit: true\n")
+	n := startUnit(t, unitSocket(t), "--config", path)
+	for text, want := range map[string]string{"require-user: true": `did you mean "require-users"?`, "require-users: true": "restart the node"} {
+		putFile(t, path, text)
+		n.reload(exitUsage, want)
+	}
+	putFile(t, path, "audit: true\ncache: 1GiB")
+	n.reload(exitDone, "nothing to reload")
 }
 
 // systemd lets a reload begin as soon as the process exists.

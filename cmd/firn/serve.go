@@ -92,9 +92,7 @@ Configuration:
   such as FIRN_SERVE_ADVERTISE_PEER. Flags override the environment, and the
   environment overrides the file.
 
-  An unknown key is an error. An unknown variable produces a warning in the log and in
-  firn status. --check prints the effective settings, and fails on an unknown key or
-  variable.
+  An unknown key or variable is an error. --check prints the effective settings.
 
 See firn docs guides/operations and firn docs guides/configuration.`,
 		Args: cmdline.Args(),
@@ -169,11 +167,6 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 		return cmp.Or(unread, err)
 	}
 	config, err := o.complete(c, cmd.Flags())
-	if err != nil || !o.check { // a misspelt variable may be what the error is about
-		for _, warning := range o.Warnings {
-			o.Logger.Warn(warning, "node", o.ID)
-		}
-	}
 	if err != nil {
 		return err
 	}
@@ -184,7 +177,7 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 		if o.stopOnEOF {
 			s.ctx = untilEOF(s.ctx, s.in)
 		}
-		return runServe(s, config, o.file)
+		return runServe(s, config, settings, o.file)
 	})
 }
 
@@ -291,7 +284,7 @@ func parseRate(text string) (uint64, error) {
 // may be what hangs.
 const closePatience = 10 * time.Second
 
-func runServe(s *session, config server.Config, file string) error {
+func runServe(s *session, config server.Config, settings serveSettings, file string) error {
 	log := config.Logger.With("node", config.ID)
 	// A reload that is requested during the start waits for it.
 	hangUps, ignore := reloadSignals(config.TLS != "" || config.Issuers != "" || file != "")
@@ -318,7 +311,7 @@ func runServe(s *session, config server.Config, file string) error {
 	defer announced.Wait()
 	defer cancel()
 	if socket != nil {
-		go reload.Serve(socket, func() reload.Outcome { return reloadNode(n, &config, file) })
+		go reload.Serve(socket, func() reload.Outcome { return reloadNode(n, &config, settings, file) })
 	}
 	for running := true; running; {
 		select {
@@ -329,7 +322,7 @@ func runServe(s *session, config server.Config, file string) error {
 			log.Info("stopping")
 			return n.Close()
 		case <-hangUps:
-			reloadNode(n, &config, file)
+			reloadNode(n, &config, settings, file)
 		case <-n.Failed():
 			running = false
 		}
