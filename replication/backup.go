@@ -32,11 +32,11 @@ func (n *Node) backupFrom() (usually, purging uint64) {
 	return from, math.MaxUint64
 }
 
-func (n *Node) backupReport() json.RawMessage {
-	if n.o.Backup == nil {
+func (o *Options) backupReport() json.RawMessage {
+	if o.Backup == nil {
 		return nil
 	}
-	return n.o.Backup.Report()
+	return o.Backup.Report()
 }
 
 // BackupMember is another member, as its part in a backup sees it.

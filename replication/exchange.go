@@ -141,7 +141,7 @@ func (n *Node) runExchange() {
 	if n.failure() != nil {
 		return
 	}
-	if w := n.lateHoldWarning(n.o.ID, n.o.Self.HoldVersion); w != "" {
+	if w := lateHoldWarning(n.o.ID, n.o.Self.HoldVersion, n.reachedVersion()); w != "" {
 		n.log.Warn(w)
 	}
 	tick := time.NewTicker(n.o.Timing.Exchange)
@@ -400,7 +400,7 @@ func (n *Node) report() report {
 		Report: n.vet.report(), Moved: n.addresses.moved(), Client: n.o.Self.Client, Version: n.o.Self.Version, Doors: n.o.Self.Doors,
 		Cluster: n.o.Machine.ClusterVersion(), Replica: n.o.Self.Replica, Chain: chain, Indexed: n.indexed.Load(),
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
-		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
+		Copies: n.images.copies(), Backup: n.o.backupReport(), LastBackup: n.lastBackup.Load(),
 		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.warnings(), Issuers: n.o.Self.issuers(), Access: n.o.Self.access(),
 		LastScrub: n.o.Self.lastScrub(), HoldVersion: n.o.Self.HoldVersion,

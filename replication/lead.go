@@ -145,7 +145,7 @@ func (n *Node) promoteLearners(caughtUp uint64) {
 func (n *Node) stepAside(caughtUp uint64) {
 	ahead, off := n.clockOff()
 	full, damage := n.space.full.Load(), n.damaged()
-	isUnfit, rank := off || full || damage != "", n.o.Reluctance(n.backupReport())
+	isUnfit, rank := off || full || damage != "", n.o.Reluctance(n.o.backupReport())
 	if !isUnfit && rank == 0 {
 		return
 	}

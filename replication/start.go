@@ -80,7 +80,7 @@ func (n *Node) bootstrap(config *raft.Config, snapshots raft.SnapshotStore) erro
 	}
 	if !used {
 		err = raft.BootstrapCluster(config, n.o.Log, n.o.Log, snapshots, n.transport, first)
-	} else if half, halfErr := n.halfBootstrapped(); halfErr != nil {
+	} else if half, halfErr := halfBootstrapped(n.o.Log); halfErr != nil {
 		return halfErr
 	} else if half {
 		err = n.o.Log.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(first)})
@@ -93,13 +93,13 @@ func (n *Node) bootstrap(config *raft.Config, snapshots raft.SnapshotStore) erro
 
 // halfBootstrapped reports whether Raft has written only term 1. No leader is
 // elected in that term, because every election begins a later one.
-func (n *Node) halfBootstrapped() (bool, error) {
-	last, err := n.o.Log.LastIndex()
+func halfBootstrapped(log *raftlog.Log) (bool, error) {
+	last, err := log.LastIndex()
 	if err != nil {
 		return false, err
 	}
-	term, err := n.o.Log.GetUint64([]byte("CurrentTerm"))
-	_, snapshot := n.o.Log.Snapshot()
+	term, err := log.GetUint64([]byte("CurrentTerm"))
+	_, snapshot := log.Snapshot()
 	return last == 0 && !snapshot && term == 1, err
 }
 

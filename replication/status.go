@@ -109,7 +109,7 @@ func (n *Node) Status() Status {
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.Doors, r.Applied, r.Version, r.DiskFree, r.Damage
 		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access, ns.LastScrub = r.FailingTasks, r.Warnings, r.Issuers, r.Access, r.LastScrub
 		ns.HoldVersion = r.HoldVersion
-		if w := n.lateHoldWarning(ns.ID, ns.HoldVersion); w != "" {
+		if w := lateHoldWarning(ns.ID, ns.HoldVersion, n.reachedVersion()); w != "" {
 			s.Warnings = append(s.Warnings, w)
 		}
 		for id, c := range copies {

@@ -115,10 +115,10 @@ func (n *Node) reachedVersion() uint64 {
 
 // lateHoldWarning returns "" unless the cluster has passed a member's hold. That member still serves,
 // because stopping it would bring no way back.
-func (n *Node) lateHoldWarning(id string, hold uint64) string {
-	if hold == 0 || hold >= n.reachedVersion() {
+func lateHoldWarning(id string, hold, reached uint64) string {
+	if hold == 0 || hold >= reached {
 		return ""
 	}
 	return fmt.Sprintf("node %s has --hold-version %d, but the cluster is already at version %d, so the previous release cannot run on it; remove the setting",
-		id, hold, n.reachedVersion())
+		id, hold, reached)
 }
