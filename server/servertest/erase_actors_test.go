@@ -16,9 +16,14 @@ func TestAnErasureReportsTheAddressInAnActor(t *testing.T) {
 	t.Parallel()
 	s := startSignOn(t, 1)
 	define(t, s.admin, firn.UpcasterDefinition, "u", `{upcaster: u, personal: [{type: Joined, subject: customer, replace: {/mail: ""}}]}`)
+	mapTo := func(users string) {
+		s.reload(0, string(succeeds(os.ReadFile(issuerstest.File(t, s.provider.Entry(users))))(t)))
+	}
+	mapTo("[{user: worker, allow-email: true}]")
 	ada := as(t, s.Addresses, s.provider.Token(time.Hour, issuerstest.Claims{"sub": "ada/vale@example.com"}))
 	joined := firn.Draft{Type: "Joined", Tags: []string{"customer:7"}, Data: []byte(`{"mail":"Ada/Vale@example.com"}`)}
 	succeeds(ada.Append(t.Context(), firn.To("customer-7", firn.None, joined)))(t)
+	mapTo("[{user: worker}]")
 
 	for _, c := range []struct {
 		request firn.EraseRequest
@@ -36,9 +41,9 @@ func TestAnErasureReportsTheAddressInAnActor(t *testing.T) {
 		t.Errorf("the actor has changed: %q", got)
 	}
 
+	mapTo("[{user: worker, allow-email: true}]")
 	clerk := as(t, s.Addresses, s.provider.Token(time.Hour, issuerstest.Claims{"sub": "clerk@example.com"}))
 	succeeds(clerk.Append(t.Context(), firn.To("customer-7", firn.Any, joined)))(t)
-	s.reload(0, string(succeeds(os.ReadFile(issuerstest.File(t, s.provider.Entry("[{user: worker, allow-email: true}]"))))(t)))
 	found := succeeds(s.admin.Erase(t.Context(), firn.EraseRequest{Subject: "customer:7"}))(t).Findings
 	if len(found) != 1 || found[0].Kind != firn.FindingValueInActor || found[0].Events != 1 {
 		t.Errorf("with allow-email, want only the subject's own value: %v", found)

@@ -113,8 +113,8 @@ func testEntraMistakes(n guideNode) {
 
 	_, entry := n.startEntra(issuerstest.EntraOptions{Version: 2})
 	n.warnsOf(withKey(withKey(entry, "audience", issuerstest.Client), "users", "[{when: {/roles: dba}, user: dba}]"), "ID token")
-	n.warnsOf(strings.ReplaceAll(entry, "/oid", "/preferred_username"), "/oid")
+	n.refusesEntry(strings.ReplaceAll(entry, "/oid", "/preferred_username"), "/oid")
 
 	_, entry = n.startEntra(issuerstest.EntraOptions{Version: 2, Multitenant: true})
-	n.warnsOf(withKey(entry, "users", "[{when: {/scp: access, /roles: dba}, user: dba}]"), "/tid")
+	n.refusesEntry(withKey(entry, "users", "[{when: {/scp: access, /roles: dba}, user: dba}]"), "/tid")
 }

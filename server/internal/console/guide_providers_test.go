@@ -28,7 +28,7 @@ func testOkta(n guideNode) {
 	n.consoleRefuses(okta.Login, other, noEntry)
 	n.hasNoWarning()
 
-	n.warnsOf(strings.Replace(entry, ", subject: /uid", "", 1), "/uid")
+	n.refusesEntry(strings.Replace(entry, ", subject: /uid", "", 1), "/uid")
 }
 
 func testCognito(n guideNode) {
@@ -74,7 +74,7 @@ func testGoogle(n guideNode) {
 	n.load(strings.Replace(entry, "    token: id\n", "", 1))
 	n.admits(google.Person(nil), actor)
 	n.consoleRefuses(google.Login, nil, "token: id")
-	n.warnsOf(withKey(entry, "users", "[{when: {/email_verified: true, /azp: "+issuerstest.Client+"}, user: dba}]"), "/hd")
+	n.refusesEntry(withKey(entry, "users", "[{when: {/email_verified: true, /azp: "+issuerstest.Client+"}, user: dba}]"), "/hd")
 }
 
 func testGitHub(n guideNode) {
@@ -90,8 +90,8 @@ func testGitHub(n guideNode) {
 	n.refuses(github.Workflow("stranger/any", "76", forFirn), noEntry)
 	n.hasNoWarning()
 
-	n.warnsOf(withKey(entry, "users", "[{user: ci}]"), "/repository")
-	n.warnsOf(withKey(entry, "users", "[{when: {/ref: refs/heads/main, /environment: live, /actor: ann, /job_workflow_ref: x}, user: ci}]"), "/repository")
+	n.refusesEntry(withKey(entry, "users", "[{user: ci}]"), "/repository")
+	n.refusesEntry(withKey(entry, "users", "[{when: {/ref: refs/heads/main, /environment: live, /actor: ann, /job_workflow_ref: x}, user: ci}]"), "/repository")
 }
 
 // testKubernetes runs against the mock, and against a real API server.
@@ -113,7 +113,7 @@ func testKubernetes(n guideNode, k *issuerstest.Kubernetes) {
 		n.refuses(k.Token("other", "checkout", "firn"), noEntry)
 		n.hasNoWarning()
 	}
-	n.warnsOf(withKey(inside, "users", "[{when: {/kubernetes.io/serviceaccount/name: checkout}, user: checkout}]"), "/sub")
+	n.refusesEntry(withKey(inside, "users", "[{when: {/kubernetes.io/serviceaccount/name: checkout}, user: checkout}]"), "/sub")
 
 	n.load(anonymous)
 	testenv.Await(n.T, "the advice to set token-file", func() bool {

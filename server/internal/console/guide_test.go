@@ -132,6 +132,14 @@ func (n guideNode) warnsOf(entry, part string) {
 	}
 }
 
+func (n guideNode) refusesEntry(entry, part string) {
+	n.Helper()
+	n.writeFile(filepath.Base(n.file), entry)
+	if err := n.cluster.Node(0).ReloadIssuers(); err == nil || !strings.Contains(err.Error(), part) {
+		n.Errorf("got %v, want a refusal with %s for\n%s", err, part, entry)
+	}
+}
+
 // askHTTP returns the status of whoami, and the actor or the cause of the refusal.
 func (n guideNode) askHTTP(token string) (status int, text string) {
 	n.Helper()
