@@ -18,7 +18,7 @@ import (
 const servePrefix = "FIRN_SERVE_"
 
 // serveProtections are the settings without which a node works, but is less safe.
-var serveProtections = []string{"require-users", "issuers", "tls", "audit", "bucket", "bucket-key", "purge-within", "config"}
+var serveProtections = []string{"require-users", "issuers", "tls", "audit", "bucket", "bucket-key", "purge-within", "hold-version", "config"}
 
 var serveFileRules = settings.FileRules{
 	Alternatives: []string{"bootstrap", "join"},
