@@ -120,7 +120,7 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 		return firn.Errorf(firn.ErrInvalid, "node %s is not a voter and cannot become the leader; promote it first", id)
 	}
 	if p := n.exchange.peer(id); isNamed && p.up && n.o.Reluctance(p.report.Backup) > n.o.Reluctance(n.o.backupReport()) {
-		return firn.Errorf(firn.ErrInvalid, "node %s lacks the cluster's --bucket, and does not lead while another node can; restart it with the same bucket flags as the leader", id)
+		return firn.Errorf(firn.ErrInvalid, "node %s lacks the cluster's --bucket or cannot open it, and does not lead while another node can; restart it with the same bucket flags as the leader", id)
 	}
 	if err := await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address)); err != nil {
 		return firn.Errorf(firn.ErrUnavailable, "leadership was not transferred to node %s: %v; try again", id, err)

@@ -130,7 +130,7 @@ func (n *Node) checkBucketUnused() error {
 		return nil
 	}
 	return firn.Errorf(firn.ErrInvalid, "node %s starts no new cluster, because its directory %s has no data, and its --bucket has the backups of cluster %v. "+
-		"Mount the node's volume, or --join that cluster if it still runs. If it is lost, run firn restore into an empty directory. A new cluster needs its own prefix",
+		"Mount the node's volume. If that cluster still runs, replace the node (firn docs guides/operations). If it is lost, run firn restore into an empty directory. A new cluster needs its own prefix",
 		n.config.ID, n.config.Dir, earlier)
 }
 

@@ -3,8 +3,9 @@ package server
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
-	"time"
+	"path/filepath"
 
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
@@ -17,9 +18,17 @@ import (
 
 // savedBucket is the content of [bucketFile].
 type savedBucket struct {
-	Flags    Bucket    `json:"flags"`
-	Index    uint64    `json:"index"`              // of the cluster's record; after a crash, the store may have an older one
-	CopiedAt time.Time `json:"copied_at,omitzero"` // see [location]
+	Flags Bucket `json:"flags"`
+	Index uint64 `json:"index"` // of the cluster's record; after a crash, the store may have an older one
+	Place string `json:"place"` // see [Node.place]
+}
+
+// place differs between a node and its copies, as far as anything does. A clone of a whole machine has
+// the directory's identity, but seldom the host's name and address too.
+func (n *Node) place() string {
+	host, _ := os.Hostname()
+	dir, _ := filepath.Abs(n.config.Dir)
+	return fmt.Sprintf("%s %s %s %d", host, n.config.Advertise.Peer, dir, n.dir.copiedAt.Unix())
 }
 
 // openedBucket is a bucket with the flags that lead to it.
@@ -56,7 +65,7 @@ func (n *Node) openEarlierBucket() error {
 	if err == nil {
 		err = json.Unmarshal(text, &saved)
 	}
-	if err != nil || !saved.CopiedAt.Equal(n.dir.copiedAt) {
+	if err != nil || saved.Place != n.place() {
 		return nil
 	}
 	n.savedBucket = saved
@@ -82,7 +91,7 @@ func (n *Node) followBucketSettings(r *replica) (err error) {
 	if err != nil || !n.opensBuckets || index == 0 || index < n.savedBucket.Index {
 		return err
 	}
-	next := savedBucket{Index: index, CopiedAt: n.dir.copiedAt}
+	next := savedBucket{Index: index, Place: n.place()}
 	switch {
 	case s.URL != "" && s.ContinuedBy(n.flaggedBucket().settings()):
 		next.Flags = n.config.Bucket

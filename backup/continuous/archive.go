@@ -173,7 +173,7 @@ func (a *archiver) writeLayer(ctx context.Context, layer uint32) error {
 	if err := a.checkMayWrite(ctx); err != nil {
 		return err
 	}
-	if err := a.checkNoSetback(); err != nil {
+	if err := a.checkLocationConfirmed(); err != nil {
 		return err
 	}
 	spool, err := diskfs.NewScratch(a.TempDir)

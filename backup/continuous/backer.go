@@ -114,6 +114,8 @@ type Backer struct {
 	others   atomic.Pointer[otherHistories] // as last listed; nil: never
 	replaced atomic.Pointer[replacement]    // as last listed
 
+	hasTriedToOpen, hasOpened atomic.Bool // see tryToOpen
+
 	logged []string // the warnings that wait for a confirmation; only trackProgress uses it
 
 	mu         sync.Mutex // may be taken while a lead's mu is held, never the other way round

@@ -108,6 +108,9 @@ func (c *checker) checkMarker(ctx context.Context, in *inspection) error {
 	if err == nil || errors.Is(err, firn.ErrInvalid) {
 		c.lead.change(func() { c.lead.barred = err })
 	}
+	if errors.Is(err, firn.ErrInvalid) {
+		return errors.Join(err, c.lead.checkFounding(ctx))
+	}
 	return err
 }
 

@@ -218,7 +218,7 @@ func (l *lead) checkMayDelete(ctx context.Context) error {
 	if err := l.checkPlace(ctx); err != nil {
 		return err
 	}
-	return l.checkNoSetback()
+	return l.checkLocationConfirmed()
 }
 
 // sweep deletes the objects that the store does not name, and reports those that the bucket lacks.

@@ -44,7 +44,7 @@ func (b *Backer) Confirm(ctx context.Context, dry bool) (effects []string, _ err
 	limited, cancel := context.WithTimeout(ctx, uploadWait)
 	defer cancel()
 	_ = b.listOthers(limited)
-	if l := b.leading(); l != nil && l.hasBegun() && b.checkNoSetback() != nil {
+	if l := b.leading(); l != nil && l.hasBegun() && b.checkLocationConfirmed() != nil {
 		_ = l.checkAlone(limited)
 	}
 	return confirm(ctx, b.Engine, b.replica, b.Flags, b.knownRivals(), b.Now(), dry)
@@ -68,14 +68,15 @@ func confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 	if err != nil {
 		return nil, err
 	}
-	switch {
-	case !r.FoundedBeside.IsZero():
-		effects = []string{fmt.Sprintf("this cluster accepts changes without the events of cluster %v, and has no backup until it gets a prefix of its own", r.FoundedBeside)}
-		r.Unchecked, r.FoundedBeside = false, firn.ID{}
-	case r.Settings != flags:
+	isOthersPrefix := !r.FoundedBeside.IsZero() && r.Settings.URL == ""
+	if r.Settings != flags && !isOthersPrefix {
 		if effects, err = r.adopt(flags, leader.Members(), now); err != nil {
 			return nil, err
 		}
+	}
+	if !r.FoundedBeside.IsZero() {
+		effects = append(effects, fmt.Sprintf("this cluster accepts changes without the events of cluster %v; its backups need a prefix of their own", r.FoundedBeside))
+		r.Unchecked, r.FoundedBeside, r.Unrelated = false, firn.ID{}, r.FoundedBeside
 	}
 	if r.Setback != nil {
 		effects = append(effects, r.Setback.finding()+"; it is accepted as it is now, and archiving and deleting continue")

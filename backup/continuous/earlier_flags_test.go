@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/internal/testing/testenv"
@@ -56,6 +57,9 @@ func TestChangedFlagsWaitForTheirConfirmation(t *testing.T) {
 					c.pass(48 * time.Hour)
 					c.appendAndRestore(earlier)
 					c.awaitWarning("run firn bucket confirm")
+				}
+				if purged := must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil)).Bucket; purged.Dropped {
+					t.Error("a node with changed flags has dropped the backups")
 				}
 				flags := c.configs[0].Bucket
 				if flags.URL == earlier.URL {

@@ -79,7 +79,7 @@ func (s *Store) removeBases(ctx context.Context, written time.Time, choose func(
 func (m *maintainer) expire(ctx context.Context) error {
 	now, keep := m.Now(), m.keep()
 	old := slices.DeleteFunc(m.lead.knownBases(), func(b Base) bool { return now.Sub(b.Taken) < keep })
-	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
+	if len(old) == 0 || m.usesEarlierFlags() || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
 		return nil
 	}
 	var err error

@@ -230,6 +230,9 @@ func (l *lead) checkLocation(ctx context.Context) error {
 	if err := l.checkFounding(ctx); err != nil {
 		return err
 	}
+	if err := l.checkNotDeleted(ctx); err != nil {
+		return err
+	}
 	return l.location.checkMarker(ctx)
 }
 

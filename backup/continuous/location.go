@@ -62,8 +62,11 @@ func (s *setback) warning() string {
 		"Check that the right share is mounted on every node, or that this is the right bucket; then run firn bucket confirm"
 }
 
-// checkNoSetback returns an error while nobody has confirmed that the location is the right one.
-func (e *env) checkNoSetback() error {
+// checkLocationConfirmed returns an error while nobody has confirmed that the location is the right one.
+func (e *env) checkLocationConfirmed() error {
+	if e.usesEarlierFlags() {
+		return firn.Errorf(firn.ErrConflict, "the leader's flags for the bucket have changed, so nothing is archived or dropped; restart it with the cluster's flags, or run firn bucket confirm")
+	}
 	r, err := readRecord(e.Engine)
 	if err == nil && r.Setback != nil && !planted.Is(planted.AnyBucketTrusted) {
 		return firn.Errorf(firn.ErrConflict, "%s, so nothing is archived or dropped; check the location, and run firn bucket confirm", r.Setback.finding())

@@ -2,6 +2,7 @@ package continuous
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -30,10 +31,23 @@ func (b *Backer) watchOthers(ctx context.Context) (task.Next, error) {
 	if firn.ID(history).IsZero() {
 		return task.Skip(b.tick()), nil
 	}
+	b.tryToOpen(ctx)
 	if err := b.LookForReplacement(ctx, history); err != nil {
 		return task.Next{}, err
 	}
 	return task.After(b.claimsEvery() * 3), b.listOthers(ctx)
+}
+
+// tryToOpen finds out whether this node could back up. One success counts for good, so that outages of the
+// bucket move no leadership.
+func (b *Backer) tryToOpen(ctx context.Context) {
+	if b.hasOpened.Load() {
+		return
+	}
+	cluster, history := b.Engine.Identity()
+	_, err := openToWrite(ctx, b.Bucket, History{Cluster: cluster, ID: history})
+	b.hasOpened.Store(err == nil || errors.Is(err, firn.ErrDamaged)) // the leader writes a missing marker
+	b.hasTriedToOpen.Store(true)
 }
 
 // RefreshOthers asks the bucket briefly. If that fails, what was last seen counts.

@@ -212,7 +212,7 @@ func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 		return refusal
 	case o.isWriter:
 		m.kind, m.position = conflictMarker, o.position
-	case r.hasMovedTo(o.soleDir()) && !o.isAboutToLose(ctx): // it is probably the copy
+	case o.usesEarlierFlags(), r.hasMovedTo(o.soleDir()) && !o.isAboutToLose(ctx): // it is probably the copy
 		return refusal
 	}
 	if slices.ContainsFunc(w.of(m.kind), func(said writerMarker) bool { return said.position <= m.position }) {

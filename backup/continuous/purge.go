@@ -69,7 +69,7 @@ func (l *lead) controlsExpiry() bool {
 	s, err := Remembered(l.Engine)
 	isElsewhere := s.URL != "" && s.URL != l.Bucket.String()
 	isContested := l.owner.refused() != nil || l.owner.objection() != nil
-	return err == nil && !isElsewhere && !isContested && l.checkFlags() == nil && l.checkNoSetback() == nil
+	return err == nil && !isElsewhere && !isContested && l.checkFlags() == nil && l.checkLocationConfirmed() == nil
 }
 
 // refusesDeletions asks the bucket briefly. If that fails, it goes by what the leader has seen.
@@ -132,7 +132,7 @@ func (m *maintainer) drop(ctx context.Context) error {
 	if err := m.lead.owner.proveUncontested(ctx); err != nil {
 		return err
 	}
-	if err := m.checkNoSetback(); err != nil { // the backups with the purged events may be elsewhere
+	if err := m.checkLocationConfirmed(); err != nil { // the backups with the purged events may be elsewhere
 		return err
 	}
 	b, err := m.takeBase(ctx, "backups are dropped")

@@ -27,7 +27,8 @@ type bucketRecord struct {
 	// The reasons to refuse changes; see refusal.go.
 	Replaced      replacement `json:"replaced,omitzero"`
 	Unchecked     bool        `json:"unchecked,omitempty"`     // the cluster was founded while its bucket was unreachable
-	FoundedBeside firn.ID     `json:"founded_beside,omitzero"` // the cluster that it has then found there
+	FoundedBeside firn.ID     `json:"founded_beside,omitzero"` // an earlier cluster that it has found there
+	Unrelated     firn.ID     `json:"unrelated,omitzero"`      // such a cluster, after firn bucket confirm
 
 	Epoch  uint64  `json:"epoch,omitempty"`  // grows with each firn bucket claim
 	Claims []claim `json:"claims,omitempty"` // the oldest first

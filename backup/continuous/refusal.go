@@ -38,7 +38,7 @@ func (g *Gate) Check() error {
 	case replaced.ends(r):
 		return replaced.refusal(r.History)
 	case !r.FoundedBeside.IsZero():
-		return firn.Errorf(firn.ErrUnavailable, "this cluster refuses changes, because it was founded on empty directories while its bucket was unreachable, and that has the backups of cluster %v. "+
+		return firn.Errorf(firn.ErrUnavailable, "this cluster refuses changes, because it was founded on empty directories, and its bucket has turned out to have the backups of cluster %v. "+
 			"Stop it, and mount the right volumes or use firn restore. If it is meant to be a new cluster, run firn bucket confirm", r.FoundedBeside)
 	case g.Backer == nil && r.Settings.URL != "" && len(r.Claims) > 0 && !slices.ContainsFunc(g.Members(), mayHaveBucket):
 		return firn.Errorf(firn.ErrUnavailable, "this cluster refuses changes, because it has a continuous backup, and no node has --bucket. "+

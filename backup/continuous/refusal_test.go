@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -61,6 +63,9 @@ func TestOldNodesThatStartAfterAClaimAcceptNothing(t *testing.T) {
 		check(removeHistory(t.Context(), backups))
 		old.runAll()
 		old.wantRefusal("firn bucket claim")
+		if names := old.names(backups.ID.String() + "/"); len(names) != 1 {
+			t.Errorf("the deleted history has %v; want only the marker of its replacement", names)
+		}
 
 		next := restored.startSuccessor()
 		next.append(1, "no claim concerns a later restore")
@@ -155,6 +160,42 @@ func TestAClusterThatWasFoundedUncheckedRefusesChangesOnceItSeesItsPredecessor(t
 		c.confirm()
 		c.settled()
 		c.append(1, "of a new cluster")
+	})
+}
+
+func TestAShareThatIsMountedLateShowsThePredecessor(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.rounds(1)
+		c.wipe()
+		share := c.contents()
+		c.replaceContents(nil)
+		c.runCopy()
+		time.Sleep(time.Second)
+		c.replaceContents(share)
+		c.pass(time.Minute)
+		c.awaitWarning("was founded on empty directories")
+		c.confirm()
+		c.pass(time.Minute)
+		c.settled()
+		c.append(1, "of a new cluster")
+	})
+}
+
+func TestANodeThatCannotOpenTheBucketLeadsLast(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(3)
+		c.rounds(1)
+		c.stop(0)
+		c.buckets[0] = must(bucket.WithKey(c.bucket, buckettest.KeyFile(t)))
+		c.run(0)
+		c.settled()
+		c.wantError(c.db.Transfer(t.Context(), "n1"), firn.ErrInvalid, "cannot open it")
+		leader := c.leader()
+		c.setAway(true)
+		if c.settled(); c.leader() != leader {
+			t.Errorf("an outage of the bucket has moved the leadership from %s to %s", leader, c.leader())
+		}
 	})
 }
 

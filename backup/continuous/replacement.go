@@ -3,6 +3,7 @@ package continuous
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -56,6 +57,20 @@ func (o *owner) recordReplacement(ctx context.Context, w writers, r *bucketRecor
 	o.Logger.Error("another cluster has claimed the bucket", "reason", found.refusal(r.History))
 	*r, err = readRecord(o.Engine)
 	return err
+}
+
+// checkNotDeleted keeps a replaced cluster from uploading its history again, with the values that
+// production has erased since.
+func (l *lead) checkNotDeleted(ctx context.Context) error {
+	r, err := readRecord(l.Engine)
+	if err != nil || !r.Replaced.ends(&r) && !l.backer.replaced.Load().ends(&r) {
+		return err
+	}
+	all, err := Histories(ctx, l.Bucket)
+	if err != nil || slices.ContainsFunc(all, func(h History) bool { return h.ID == r.History }) {
+		return err
+	}
+	return firn.Errorf(firn.ErrConflict, "this cluster was replaced, and its history is not in the bucket, so nothing is uploaded; if it is production, run firn bucket claim")
 }
 
 // LookForReplacement asks the bucket whether a history was replaced. A node calls it before it serves,

@@ -80,6 +80,11 @@ func (e *env) inUse() Settings {
 	return Settings{URL: e.Bucket.String(), Encrypted: e.Encrypted, Keep: e.Keep, Provider: e.Provider}
 }
 
+// usesEarlierFlags reports whether the node was started without the bucket that it uses. It may then be
+// an exact clone of a machine, on which somebody has removed the flag to keep it from production's
+// bucket. So it deletes no backup, and does not contest the history.
+func (e *env) usesEarlierFlags() bool { return !e.inUse().ContinuedBy(e.Flags) }
+
 // keep returns how far back a restore must reach. A shorter flag counts only once the cluster has it.
 func (e *env) keep() time.Duration {
 	s, _ := Remembered(e.Engine) // without the record no proof succeeds, and so nothing is deleted
@@ -114,7 +119,7 @@ func (s *Settings) follow(inUse Settings) {
 // rememberSettings is called by a leader that has proved the history its own.
 func (l *lead) rememberSettings(ctx context.Context) error {
 	r, err := readRecord(l.Engine)
-	if err != nil || !l.inUse().ContinuedBy(l.Flags) { // earlier flags must not undo a confirmation
+	if err != nil || l.usesEarlierFlags() { // which must not undo a confirmation
 		return err
 	}
 	before, isKeepUnknown := r.Settings, r.Settings.URL == "" || l.Now().Before(r.ExpiryFrom)
@@ -128,7 +133,10 @@ func (l *lead) rememberSettings(ctx context.Context) error {
 	} else if r.Settings == before {
 		return nil
 	}
-	r.ExpiryFrom, r.Unchecked, r.FoundedBeside = time.Time{}, false, firn.ID{}
+	r.ExpiryFrom = time.Time{}
+	if r.Unchecked { // it has found a prefix of its own
+		r.Unchecked, r.FoundedBeside = false, firn.ID{}
+	}
 	if err := r.save(ctx, l.Engine, l.replica, l.term); err != nil {
 		return err
 	}
@@ -193,10 +201,12 @@ func SettingsWarnings(e *engine.Engine, flags Settings, others []Member) (all []
 }
 
 // Reluctance ranks a node as a leader by its [Backer.Report], which is nil without a bucket. It is 0 if
-// its flags continue the cluster's backups, 1 if its earlier flags do, and 2 otherwise.
+// its flags continue the cluster's backups, 1 if its earlier flags do, and 2 otherwise, or if its key,
+// endpoint or credentials have never worked.
 func Reluctance(e *engine.Engine, of json.RawMessage) int {
 	s, _ := Remembered(e) // its error is among the warnings
 	switch r := (&Member{Report: of}).report(); {
+	case r.IsShutOut:
 	case s.ContinuedBy(r.Flags) && s.URL != "", s.URL == "" && of != nil:
 		return 0
 	case s.URL != "" && s.ContinuedBy(r.InUse):

@@ -78,10 +78,11 @@ type report struct {
 	Fault        string `json:"fault,omitempty"`         // what the last check has found, and is not repaired
 	CheckFailure string `json:"check_failure,omitempty"` // why the last check has not finished
 
-	Requests requests `json:"requests,omitzero"`
-	Answers  answers  `json:"answers,omitzero"` // of the node that sends the report
-	Flags    Settings `json:"flags,omitzero"`   // of that node too
-	InUse    Settings `json:"in_use,omitzero"`  // by that node
+	Requests  requests `json:"requests,omitzero"`
+	Answers   answers  `json:"answers,omitzero"`   // of the node that sends the report
+	Flags     Settings `json:"flags,omitzero"`     // of that node too
+	InUse     Settings `json:"in_use,omitzero"`    // by that node
+	IsShutOut bool     `json:"shut_out,omitempty"` // that node has tried to open the bucket, and never could
 }
 
 // Report returns what this node tells the others.
@@ -91,6 +92,7 @@ func (b *Backer) Report() json.RawMessage {
 	r.Leads = b.lead != nil
 	b.mu.Unlock()
 	r.Answers, r.Flags, r.InUse = b.responder.answered(), b.Flags, b.inUse()
+	r.IsShutOut = b.hasTriedToOpen.Load() && !b.hasOpened.Load()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
 }

@@ -53,8 +53,8 @@ A cluster remembers these settings. Until you confirm a change that ends or shor
 backups, it continues them as before.
 
 The command also accepts these findings, and deletes nothing for them:
-  - The cluster was founded while its bucket was unreachable, and the bucket has another
-    cluster's backups.
+  - The cluster was founded while its bucket was unreachable or not mounted, and the
+    bucket has an earlier cluster's backups.
   - The backup location was found empty, or in an older state. First mount the right
     share, or put the objects back if you can.
   - The bucket has a history that was restored from this cluster, as in a drill, or new

@@ -46,7 +46,7 @@ func TestCommandLines(t *testing.T) {
 		{"read", `{"types":["a,b","\"c"],"tag":["x,y"],"limit":"5"}`, `read --no-mark --output=json --types="a,b" --types="""c" --tag=x,y --limit=7 --`},
 		{"streams", `{"limit":1000,"tag":[]}`, "streams --output=json --limit=102 --"},
 		{"read", `{"all":true,"raw":false,"limit":0,"at":5.0}`, "read --no-mark --output=json --all=true --at=5 --limit=102 --"},
-		{"check", `{"definition":"--yes"}`, "apply - --dry-run --output=json --"},
+		{"check", `{"definition":"--yes"}`, "apply - --dry-run --examples=3 --output=json --"},
 	} {
 		var f fake
 		if text, _ := f.call(test.tool, test.arguments); strings.Join(f.line, " ") != test.want {

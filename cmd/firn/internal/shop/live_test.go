@@ -96,7 +96,8 @@ func TestLiveShop(t *testing.T) {
 	v.awaitNew(meddled, "OrderPlaced", "OrderShipped")
 
 	t.Log("It outlasts its leader.")
-	cluster.Stop(cluster.AwaitLeader())
+	stopped := cluster.AwaitLeader()
+	cluster.Stop(stopped)
 	v.awaitNew(v.head(), "OrderPlaced", "CustomerRegistered")
 	v.must(v.db.ResumeGroup(ctx, group))
 	v.must(v.db.WaitGroup(ctx, group, meddled))
@@ -113,6 +114,8 @@ func TestLiveShop(t *testing.T) {
 	}
 
 	t.Log("It ends when the store gets users.")
+	cluster.Run(stopped) // the first user needs every member
+	cluster.AwaitReady()
 	admin := firn.UserChange{Role: firn.RoleAdmin, Token: new(firn.TokenHash(firn.NewToken()))}
 	v.must(v.db.Define(ctx, firn.UserDefinition, "boss", admin.Source(), firn.None))
 	if err := wait(); !errors.Is(err, firn.ErrUnauthenticated) {
