@@ -44,7 +44,7 @@ const calls = [
   ["failures", { kind: "group", name: "shipping" }, ["group", "parked", "shipping"]],
   ["trace", { id: "order-600" }, ["trace", "order-600"]],
   ["whoami", {}, ["whoami"]],
-  ["check", { definition: view }, ["apply", "-", "--dry-run"]],
+  ["check", { definition: view }, ["apply", "-", "--dry-run", "--examples", "3"]],
 ];
 
 let shop;
