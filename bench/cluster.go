@@ -8,12 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/nodeenv"
 )
 
 // ClusterOptions say how [Runner.StartFirn] starts a cluster.
@@ -65,8 +65,7 @@ func (r *Runner) StartFirn(ctx context.Context, o ClusterOptions) (*Cluster, err
 		if cmd.Args = append(cmd.Args, o.Flags...); o.KurrentDB {
 			cmd.Args = append(cmd.Args, "--kurrentdb", c.KurrentDB[i])
 		}
-		// These settings are meant for the machine's real node.
-		cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FIRN_SERVE_") })
+		cmd.Env = nodeenv.Environ()
 		node, err := r.Start(cmd, os.Kill)
 		if err != nil {
 			return nil, err

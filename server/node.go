@@ -87,8 +87,6 @@ type Store interface {
 	firn.Definitions
 	firn.History
 	firn.Dated
-
-	DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error)
 }
 
 // Store returns the node's store, for callers in this process. Events that they

@@ -22,7 +22,6 @@ import (
 type applyOptions struct {
 	previewFlags
 	all, export, exitCode, wait bool
-	examples                    int
 	timed                       bool // --timeout is given
 	strict                      failOnWarning
 	accepted                    deploy.Acceptance
@@ -83,8 +82,8 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 			if cmd.Flags().Changed("plan") && !deploy.IsFingerprint(o.accepted.Fingerprint) {
 				return usage("--plan %.64q is not a fingerprint; use the one that firn apply --dry-run prints", o.accepted.Fingerprint)
 			}
-			if !cmd.Flags().Changed("examples") {
-				o.examples = examplesFor(c.terminalOut && c.terminalErr)
+			if err := o.chooseExamples(c.terminalOut && c.terminalErr); err != nil {
+				return err
 			}
 			o.timed = cmd.Flags().Changed("timeout")
 			return c.connected(cmd, func(s *session) error { return o.run(s, set) })
@@ -98,13 +97,12 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
 	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
-	f.IntVar(&o.examples, "examples", 0, "number of example rows or events to show per effect; 0 shows no stored values (default: 3 on a terminal, otherwise 0)")
+	o.addExamples(f)
 	o.strict.addFlag(cmd)
 	return cmd
 }
 
 func (o *applyOptions) check() error {
-	const examplesMax = 1000
 	switch {
 	case o.export && (o.dryRun || o.all || o.yes || o.exitCode || bool(o.strict)):
 		return usage("--export cannot be combined with --dry-run, --all, --yes, --exit-code or --fail-on-warning")
@@ -112,8 +110,6 @@ func (o *applyOptions) check() error {
 		return usage("--export cannot be combined with --accept or --plan")
 	case o.exitCode && !o.dryRun:
 		return usage("--exit-code requires --dry-run")
-	case o.examples < 0 || o.examples > examplesMax:
-		return usage("--examples %d is out of range; use 0 to %d", o.examples, examplesMax)
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
 	f.StringVar(&o.expect, "expect", "", "expected version of the definition: any, none, exists or a version number (default: "+expect+")")
 	o.addID(f)
 	o.preview.add(f)
+	o.preview.addExamples(f)
 }
 
 func (o *changeFlags) addID(f *pflag.FlagSet) {

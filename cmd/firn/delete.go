@@ -41,6 +41,7 @@ See firn docs guides/retention.`,
 	f.BoolVar(&o.tombstone, "tombstone", false, "delete the stream permanently, so that its name can never be used again")
 	f.StringVar(&o.expect, "expect", "any", "expected revision: any, exists or the stream's last revision")
 	o.preview.add(f)
+	o.preview.addExamples(f)
 	return cmd
 }
 

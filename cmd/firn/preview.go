@@ -18,6 +18,7 @@ import (
 // previewFlags are those of every command that hides events or changes answers.
 type previewFlags struct {
 	dryRun, confirm, yes bool
+	examples             int
 	set                  *pflag.FlagSet
 }
 
@@ -30,6 +31,23 @@ func (o *previewFlags) addWithHelp(f *pflag.FlagSet, dryRun, yes string) {
 	f.BoolVar(&o.dryRun, "dry-run", false, dryRun)
 	f.BoolVar(&o.confirm, "confirm", false, "show the effect, and ask before making the change (environment: FIRN_CONFIRM=1)")
 	f.BoolVar(&o.yes, "yes", false, yes)
+}
+
+// addExamples is for commands whose effects may show stored values.
+func (o *previewFlags) addExamples(f *pflag.FlagSet) {
+	f.IntVar(&o.examples, "examples", 0, "number of example rows or events to show per effect; 0 shows no stored values (default: 3 on a terminal, otherwise 0)")
+}
+
+// chooseExamples checks --examples, or sets its default.
+func (o *previewFlags) chooseExamples(isTerminal bool) error {
+	const examplesMax = 1000
+	if o.set == nil || !o.set.Changed("examples") {
+		o.examples = examplesFor(isTerminal)
+	}
+	if o.examples < 0 || o.examples > examplesMax {
+		return usage("--examples %d is out of range; use 0 to %d", o.examples, examplesMax)
+	}
+	return nil
 }
 
 // wantsQuestion takes any value of the variable that is not a clear no for a yes.
@@ -65,11 +83,14 @@ type previewedChange struct {
 // change is the one rule for these commands. Unless it asks, it prints the effect only once the change
 // is made, so that a refused change leaves nothing but its error on standard error.
 func (s *session) change(o *previewFlags, c previewedChange) error {
+	if err := o.chooseExamples(s.terminalErr && (s.terminalOut || !o.dryRun)); err != nil {
+		return err
+	}
 	asksAnyway := c.question != "" && s.terminalIn && !o.yes
 	asks := asksAnyway || o.wantsQuestion(s.console)
 	s.patience.Rest()
 	p := c.preview(&deploy.Previewer{
-		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesFor(s.terminalErr && (s.terminalOut || !o.dryRun))}, Now: s.storeNow(), Timeout: s.timeout,
+		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: o.examples}, Now: s.storeNow(), Timeout: s.timeout,
 		Quick: !asks && !o.dryRun,
 	})
 	s.patience.Moved()

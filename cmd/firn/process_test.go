@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -51,6 +52,9 @@ func command(t *testing.T, args ...string) *exec.Cmd {
 	}
 	cmd := exec.CommandContext(t.Context(), program, args...)
 	cmd.Env = append(os.Environ(), "FIRN_TEST_AS_COMMAND=1", "TMPDIR="+t.TempDir())
+	if len(args) > 0 && slices.Contains([]string{"bench", "demo", "up", "test"}, args[0]) { // their nodes must ignore the real node's variables
+		cmd.Env = append(cmd.Env, "FIRN_REQUIRE_USERS=true", "FIRNDB_SERVE_TLS=/tls", "FIRN_SERVE_JOIN=nowhere")
+	}
 	return cmd
 }
 

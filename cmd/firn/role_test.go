@@ -119,7 +119,7 @@ func TestTokenFilesThatOthersCanRead(t *testing.T) {
 func TestPrefixesThatLookLikeSlips(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	for _, stream := range []string{"salary-1", "invoice-acme-1", "HR/ann", "Payroll-1"} {
+	for _, stream := range []string{"salary-1", "invoice-acme-1", "HR/ann", "Payroll-1", "a%20b-1"} {
 		o.want(exitDone, "", "append", stream, "--type", "T")
 	}
 	boss := tokenOf(t, o.run("", words("user create boss --role admin")...))
@@ -130,6 +130,12 @@ func TestPrefixesThatLookLikeSlips(t *testing.T) {
 		want   string
 	}{
 		{"user create a --role read --streams invoice-acme", exitUsage, `as in "invoice-acme-"`},
+		{"user create a --role read --streams config", exitUsage, `To open the stream "config" itself`},
+		{"user create a --role read --streams invoice-acme,order-", exitUsage, "one prefix at a time"},
+		{"user create a --role read --streams order-*", exitUsage, "no wildcards"},
+		{"role create r --deny read:salary-%", exitUsage, "no wildcards"},
+		{"role create r --deny read:^salary-", exitUsage, "no wildcards"},
+		{"role create r --deny read:a%20b- --allow read:a%20b-", exitDone, ""},
 		{"user create a --allow read:invoice", exitUsage, "does not end in a separator"},
 		{"role create r --allow read:order-{tenant}x", exitUsage, "does not end in a separator"},
 		{"user create a --role read --deny read:Salary-", exitUsage, `did you mean "salary-"?`},

@@ -155,6 +155,9 @@ func TestUnknownVariables(t *testing.T) {
 		"FIRN_SERVER_REQUIRE_USERS=true":    "did you mean FIRN_SERVE_REQUIRE_USERS?",
 		"FRIN_SERVE_REQUIRE_USERS=true":     "did you mean FIRN_SERVE_REQUIRE_USERS?",
 		"FIRN_REQUIRE_USERS=true":           "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_SERVEREQUIRE_USERS=true":      "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRNDB_SERVE_REQUIRE_USERS=true":   "did you mean FIRN_SERVE_REQUIRE_USERS?",
+		"FIRN_TLS_DIR=HIDDEN":               "did you mean FIRN_SERVE_TLS?",
 		"FIRN_REQUIRE_USER=1":               "did you mean FIRN_SERVE_REQUIRE_USERS?",
 		"FIRN_SERVE_BUCKET_URL=s3://HIDDEN": "did you mean FIRN_SERVE_BUCKET?",
 		"FIRN_ISSUERS_FILE=HIDDEN":          "did you mean FIRN_SERVE_ISSUERS?",
@@ -181,7 +184,7 @@ func TestUnknownVariables(t *testing.T) {
 			c.env[service+"_"+name] = value
 		}
 	}
-	for name := range strings.FieldsSeq("BIN SEED LONG VIEWS BACKUPS ID TYPE GROUP URL CONFIRM DIR HTTP JOIN VERSION SERVERS SERVER_PID SERVERTEST_NODE TLS_SERVER_NAME AUDIT") {
+	for name := range strings.FieldsSeq("BIN SEED LONG VIEWS BACKUPS ID TYPE GROUP URL CONFIRM DIR HTTP JOIN VERSION SERVERS SERVER_PID SERVERTEST_NODE TLS_SERVER_NAME AUDIT BUCKET BUCKET_URL BUCKET_KEY") {
 		c.env["FIRN_"+name] = "1"
 	}
 	c.env["FIRN_CONFIG_DIR"], c.env["FIRN_TLS"], c.env["FIRN_SERVE_REQUIRE_USER"] = t.TempDir(), "false", ""

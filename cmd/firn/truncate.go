@@ -34,6 +34,7 @@ func newTruncateCommand(c *console) *cobra.Command {
 	f := cmd.Flags()
 	f.Uint64Var(&o.before, "before", 0, "first revision to keep")
 	o.preview.add(f)
+	o.preview.addExamples(f)
 	return cmd
 }
 

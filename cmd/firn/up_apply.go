@@ -92,8 +92,8 @@ func (d *upDeployer) console() *console {
 // deploy does what firn apply does, once.
 func (d *upDeployer) deploy(ctx context.Context) error {
 	c := d.console()
-	o := applyOptions{examples: examplesFor(c.terminalOut), decide: d.decide, brief: d.previous != nil}
-	o.yes = d.options.temp
+	o := applyOptions{decide: d.decide, brief: d.previous != nil}
+	o.yes, o.examples = d.options.temp, examplesFor(c.terminalOut)
 	set, err := d.load(c, &o)
 	if err != nil {
 		return err

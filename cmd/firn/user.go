@@ -149,6 +149,11 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 		if d.name, err = s.userOrSelf(words); err != nil {
 			return err
 		}
+		if expect == firn.None && change.Role == firn.RoleAdmin {
+			if err := s.checkFirstUser(); err != nil {
+				return err
+			}
+		}
 		d.words = slices.Concat([]string{"user", cmd.CalledAs(), d.name}, o.Words(&change), d.words)
 		return s.changeUser(&d, token, expect != firn.None && change.Token == nil)
 	})

@@ -143,6 +143,20 @@ func TestPlanIsTheSameWithoutExamples(t *testing.T) {
 	}
 }
 
+func TestPipedPreviewShowsExamplesOnRequest(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	view := func(rule string) string {
+		return file(t, "{view: v, category: order, on: {Paid: '"+rule+"'}, columns: {n: integer}}")
+	}
+	o.want(exitDone, "", "view", "create", view(".n = 41"))
+	for flag, want := range map[string]bool{"--dry-run": false, "--examples=3": true} {
+		if r := o.run("", "view", "create", view(".n = 42"), "--dry-run", flag); strings.Contains(r.out+r.err, "order-") != want {
+			t.Errorf("%s: %s%s", flag, r.out, r.err)
+		}
+	}
+}
+
 func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 	t.Parallel()
 	o := startShop(t)

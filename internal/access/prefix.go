@@ -14,16 +14,24 @@ import (
 // CheckPrefixes refuses a new rule whose prefix looks like a slip that opens streams. A prefix that the
 // stored rules have already passes. force says how the caller can insist.
 func CheckPrefixes(ctx context.Context, store spelling.StreamLister, stored, next firn.Rules, force string) error {
-	for _, prefix := range newPrefixes(stored.Allow, next.Allow) {
+	allowed, denied := newPrefixes(stored.Allow, next.Allow), newPrefixes(stored.Deny, next.Deny)
+	for _, prefix := range slices.Concat(allowed, denied) {
+		if !hasPattern(prefix) {
+			continue
+		}
+		if found, err := listNames(ctx, store, prefix, ""); err != nil {
+			return err
+		} else if found == nil {
+			return firn.Errorf(firn.ErrInvalid, "no stream begins with %.80q. A prefix has no wildcards, no commas, and no placeholder but %s; give one prefix at a time, as the streams spell it, or %s", prefix, Placeholder, force)
+		}
+	}
+	for _, prefix := range allowed {
 		if EndsInWord(prefix) {
-			return firn.Errorf(firn.ErrInvalid, "the prefix %.80q does not end in a separator, so it also opens streams such as %.90q; end it with one, as in %.90q, or %s",
+			return firn.Errorf(firn.ErrInvalid, "the prefix %.80q does not end in a separator, so it also opens streams such as %.90q; end it with one, as in %.90q. To open the stream %.80[1]q itself, and those others too, %[4]s",
 				prefix, prefix+"2-1", prefix+"-", force)
 		}
 	}
-	for _, prefix := range newPrefixes(stored.Deny, next.Deny) {
-		if hasPattern(prefix) {
-			return firn.Errorf(firn.ErrInvalid, "the denied prefix %.80q is compared byte for byte: it has no wildcards, and no placeholder but %s; correct it, or %s", prefix, Placeholder, force)
-		}
+	for _, prefix := range denied {
 		fixed, _, _ := strings.Cut(prefix, Placeholder)
 		meant, err := meantPrefix(ctx, store, fixed)
 		if err != nil {
@@ -36,9 +44,9 @@ func CheckPrefixes(ctx context.Context, store spelling.StreamLister, stored, nex
 	return nil
 }
 
-// NeedsForce reports whether [CheckPrefixes] refuses the rules whatever streams there are.
+// NeedsForce reports whether [CheckPrefixes] refuses the rules in an empty store.
 func NeedsForce(rules firn.Rules) bool {
-	return slices.ContainsFunc(newPrefixes(nil, rules.Allow), EndsInWord) || slices.ContainsFunc(newPrefixes(nil, rules.Deny), hasPattern)
+	return slices.ContainsFunc(newPrefixes(nil, rules.Allow), EndsInWord) || slices.ContainsFunc(newPrefixes(nil, slices.Concat(rules.Allow, rules.Deny)), hasPattern)
 }
 
 // newPrefixes leaves out system streams, which a rule names one by one.
@@ -52,8 +60,9 @@ func newPrefixes(stored, next []firn.Rule) (all []string) {
 	return all
 }
 
+// hasPattern reports whether a prefix looks like a list, a glob, a regular expression or SQL's LIKE.
 func hasPattern(prefix string) bool {
-	return strings.ContainsAny(strings.ReplaceAll(prefix, Placeholder, ""), "*{}")
+	return strings.ContainsAny(strings.ReplaceAll(prefix, Placeholder, ""), `,*?%^[]{}|\`)
 }
 
 // IsSeparator reports whether a character ends a word of a stream's name.

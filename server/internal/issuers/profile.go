@@ -64,24 +64,32 @@ var profiles = []profile{
 		owned: []string{"/repository_id", "/repository_owner_id", "/repository", "/repository_owner", "/enterprise_id", "/enterprise", "/workflow_ref", "/sub"},
 	},
 	{
-		name:      regexp.MustCompile(`^https://gitlab\.com$`),
-		strangers: "any account or pipeline on GitLab.com", chosenEmail: true,
+		name:         regexp.MustCompile(`^https://gitlab\.com$`),
+		ownedSubject: regexp.MustCompile(`^[[:xdigit:]]+$|^(\w+_)?(project|namespace)_(path|id):`), // an account's id, or a pipeline
+		strangers:    "any account or pipeline on GitLab.com", chosenEmail: true,
 		owned: []string{"/project_id", "/namespace_id", "/project_path", "/namespace_path", "/groups_direct", "/email", "/sub"},
 	},
-	{
-		name: regexp.MustCompile(`^https://agent\.buildkite\.com$`), strangers: "pipelines of any Buildkite organization",
-		owned: []string{"/organization_slug", "/organization_id", "/pipeline_id", "/cluster_id", "/sub"},
-	},
-	{
-		name: regexp.MustCompile(`^https://app\.(eu\.)?terraform\.io$`), strangers: "runs of any HCP Terraform organization",
-		owned: []string{"/terraform_organization_id", "/terraform_organization_name", "/terraform_project_id", "/terraform_workspace_id", "/terraform_full_workspace", "/sub"},
-	},
+	shared(`agent\.buildkite\.com`, "pipelines of any Buildkite organization", "/organization_slug", "/organization_id", "/pipeline_id", "/cluster_id"),
+	shared(`app\.(eu\.)?terraform\.io`, "runs of any HCP Terraform organization",
+		"/terraform_organization_id", "/terraform_organization_name", "/terraform_project_id", "/terraform_workspace_id", "/terraform_full_workspace"),
+	shared(`api\.pulumi\.com/oidc(/v2)?`, "any Pulumi organization", "/org", "/stackId", "/https:~1~1pulumi.com~1org", "/https:~1~1pulumi.com~1org_id"),
+	shared(`oidc\.vercel\.com`, "deployments of any Vercel team", "/owner_id", "/owner", "/project_id"), // with a path, it is a team's own
+	shared(`oidc\.codefresh\.io`, "pipelines of any Codefresh account", "/account_id", "/account_name", "/pipeline_id"),
+	shared(`login\.app\.env0\.com`, "any env zero organization", "/organizationId", "/projectId", "/environmentId"),
+	shared(`oidc\.modal\.com`, "functions of any Modal workspace", "/workspace_id", "/environment_id", "/app_id"),
+	shared(`slack\.com`, "members of any Slack workspace", "/https:~1~1slack.com~1team_id", "/https:~1~1slack.com~1user_id"),
+	shared(`appleid\.apple\.com|www\.facebook\.com|www\.linkedin\.com(/oauth)?`, "any account of that public service", "/email"),
 	{
 		name:      regexp.MustCompile(`^https://(kubernetes\.default\b|oidc\.eks\.|container\.googleapis\.com/|[^/]*\.(prod-aks\.azure\.com|azmk8s\.io)\b)`),
 		keysPath:  "/openid/v1/jwks",
 		strangers: "any pod of the cluster", marker: "/kubernetes.io",
 		owned: []string{"/sub", "/kubernetes.io/namespace", "/kubernetes.io/serviceaccount/uid"},
 	},
+}
+
+// shared returns the profile of an issuer whose every subject has an owner. address lacks the scheme.
+func shared(address, strangers string, owned ...string) profile {
+	return profile{name: regexp.MustCompile(`^https://(` + address + `)/?$`), strangers: strangers, owned: append(owned, "/sub")}
 }
 
 // profile returns the zero profile for an unknown provider.

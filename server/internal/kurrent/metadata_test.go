@@ -3,6 +3,7 @@
 package kurrent_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,8 +14,10 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/server/wire"
 )
 
 func (s *session) setMetadata(stream string, state int64, document string) string {
@@ -52,8 +55,16 @@ func TestACLIsRefused(t *testing.T) {
 	for i, acl := range []string{`{}`, `null`, `{"$r":"$all","$w":["ada","$all"],"$d":null}`, `"$userStreamAcl"`} {
 		s.equal(s.setMetadata(s.name, anyState, `{"$acl":`+acl+`}`), fmt.Sprint("at ", i))
 	}
-	must(s.native().Change(s.ctx, s.name, firn.Any, firn.Metadata{Data: []byte(`{"$acl":{"$r":["bo","ada"],"$w":["ada"]}}`)}))
-	s.equal(s.setMetadata(s.name, anyState, `{"$maxCount":5,"$acl":{"$w":"ada","$r":["ada","bo"]}}`), "at 5")
+	imported := firn.Metadata{Data: []byte(`{"$acl":{"$r":["bo","ada"],"$w":["ada"]}}`)}
+	for _, stream := range []string{s.name, s.name + "-unwritten"} {
+		if _, err := s.native().Change(s.ctx, stream, firn.Any, imported); !errors.Is(err, firn.ErrInvalid) {
+			t.Errorf("an ACL through Firn's own port: %v", err)
+		}
+		must(s.native().Copy(s.ctx, wire.CopyPart{Stream: stream, Steps: []wire.CopyStep{{ID: firn.NewID(), Life: imported}}},
+			wire.CopyPart{Stream: stream + "-progress", Record: record.AppendDraft(nil, &firn.Draft{ID: firn.NewID(), Type: "T"})}))
+		must(s.native().Change(s.ctx, stream, firn.Any, imported))
+	}
+	s.equal(s.setMetadata(s.name, anyState, `{"$maxCount":5,"$acl":{"$w":"ada","$r":["ada","bo"]}}`), "at 6")
 	s.equal(s.setMetadata(s.name, anyState, `{"$acl":{"$w":"ada","$r":"ada"}}`), codes.InvalidArgument)
 
 	for _, stream := range []string{"$settings", "$$$all", "$$$ce-order", "$authorization-policy-settings", "$policies"} {

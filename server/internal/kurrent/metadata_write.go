@@ -100,8 +100,6 @@ func (m *metadataWriter) try(ctx context.Context, expect firn.Expectation, draft
 		return m.last.Position - 1, nil
 	case !shown.meets(expect):
 		return 0, shown.conflict(firn.LifeStream(m.stream), expect)
-	case kurrentdb.AddsRestriction(draft.Data, m.metastream.Other):
-		return 0, invalid("the $acl would not protect the stream %.64q, because Firn enforces only its own permissions; remove it from the metadata, and deny access with firn user update NAME --deny all:PREFIX", m.stream)
 	case m.missesRevival() && exact(expect) != nil && deletes(draft.Data):
 		// The client may have read this version while the stream was still deleted.
 		return 0, cmp.Or(m.recordRevival(ctx), errMetadataChanged)

@@ -417,6 +417,9 @@ func (s *Service) Change(ctx context.Context, actor string, id firn.ID, stream s
 	if id.IsZero() {
 		return 0, firn.Errorf(firn.ErrInvalid, "a change to stream %.64q requires an id", stream)
 	}
+	if err := checkACL(ctx, s, stream, life); err != nil {
+		return 0, err
+	}
 	if err := s.renewSnapshots(ctx, actor, stream, life); err != nil {
 		return 0, err
 	}

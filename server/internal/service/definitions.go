@@ -69,7 +69,9 @@ func withID(err error, id firn.ID) error {
 // Define is [firn.Definitions].Define for an actor. The event that records the
 // definition gets the id. A retry with the same id changes nothing more.
 func (s *Service) Define(ctx context.Context, actor string, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation) (firn.Definition, error) {
-	return s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect}, func() (author, []byte, error) { return author{name: actor}, text, nil })
+	change := definitionChange{id: id, class: class, name: name, expect: expect}
+	change.Force = class == firn.UserDefinition || class == firn.RoleDefinition // a caller in this process has no other way to insist on a prefix
+	return s.defineAuthorized(ctx, change, func() (author, []byte, error) { return author{name: actor}, text, nil })
 }
 
 // defineAuthorized gets the author and the text from authorize, once all earlier definitions are

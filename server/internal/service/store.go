@@ -78,12 +78,6 @@ func (s Store) Define(ctx context.Context, class firn.DefinitionClass, name stri
 	return s.Service.Define(ctx, s.actor, firn.NewID(), class, name, source, expect)
 }
 
-// DefineWithOptions is like Define, with an id that the caller chooses.
-func (s Store) DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
-	change := definitionChange{id: id, class: class, name: name, expect: expect, DefineOptions: o}
-	return s.defineAuthorized(ctx, change, func() (author, []byte, error) { return author{name: s.actor}, source, nil })
-}
-
 // Definitions is [firn.Definitions.Definitions].
 func (s Store) Definitions(ctx context.Context, class firn.DefinitionClass, at firn.Point) ([]firn.Definition, error) {
 	return s.Service.Definitions(ctx, class, at, firn.Consistency{})

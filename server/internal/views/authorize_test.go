@@ -22,7 +22,7 @@ import (
 func (n *node) dialAs(name string, prefixes ...string) *client.Client {
 	define := func(name, rights string) string {
 		token := firn.NewToken()
-		must(n.store.DefineWithOptions(n.t.Context(), firn.NewID(), firn.UserDefinition, name, fmt.Appendf(nil, `{"token_sha256":"%x",%s}`, firn.TokenHash(token), rights), firn.Any, firn.DefineOptions{Force: true}))
+		must(n.store.Define(n.t.Context(), firn.UserDefinition, name, fmt.Appendf(nil, `{"token_sha256":"%x",%s}`, firn.TokenHash(token), rights), firn.Any))
 		return token
 	}
 	define("boss", `"role":"admin"`)

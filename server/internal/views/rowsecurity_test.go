@@ -59,7 +59,7 @@ func (n *node) tokenWith(name string, rules ...string) string {
 	if len(rules) == 0 {
 		change = firn.UserChange{Token: change.Token, Role: firn.RoleAdmin}
 	}
-	must(n.store.DefineWithOptions(n.t.Context(), firn.NewID(), firn.UserDefinition, name, change.Source(), firn.Any, firn.DefineOptions{Force: true}))
+	must(n.store.Define(n.t.Context(), firn.UserDefinition, name, change.Source(), firn.Any))
 	return token
 }
 

@@ -158,7 +158,7 @@ func TestWatchesKeepTheirOwnPermissions(t *testing.T) {
 		return watch(t, n.dialAs(name, prefix).WatchSQL, sql)
 	}
 	change := func(name, fields string) {
-		must(n.store.DefineWithOptions(t.Context(), firn.NewID(), firn.UserDefinition, name, []byte(`{"role":"read",`+fields+`}`), firn.Any, firn.DefineOptions{Force: true}))
+		must(n.store.Define(t.Context(), firn.UserDefinition, name, []byte(`{"role":"read",`+fields+`}`), firn.Any))
 	}
 	ann, bob, cy, dee := as("ann", "sale-"), as("bob", "sale-"), as("cy", "sale-"), as("dee", "sale-2")
 	wantNext(t, ann, `[[4]]`)

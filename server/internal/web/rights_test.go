@@ -18,7 +18,7 @@ func addUser(t *testing.T, store server.Store, name string, user firn.UserChange
 	t.Helper()
 	token := firn.NewToken()
 	user.Token = new(firn.TokenHash(token))
-	if _, err := store.DefineWithOptions(t.Context(), firn.NewID(), firn.UserDefinition, name, user.Source(), firn.None, firn.DefineOptions{Force: true}); err != nil {
+	if _, err := store.Define(t.Context(), firn.UserDefinition, name, user.Source(), firn.None); err != nil {
 		t.Fatal(err)
 	}
 	return "Authorization: Bearer " + token

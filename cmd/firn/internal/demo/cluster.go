@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/firndb/firn/internal/nodeenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -49,7 +50,7 @@ func (c *cluster) run(i int) error {
 	cmd := exec.Command(c.binary, "serve", "--id", nodeID(i), "--dir", filepath.Join(c.dir, nodeID(i)),
 		"--listen", at.Client, "--peer", at.Peer, "--http", at.HTTP,
 		"--bootstrap", strings.Join(members, ","), "--cache", "64MiB")
-	cmd.Stderr = log
+	cmd.Stderr, cmd.Env = log, nodeenv.Environ()
 	if err := cmd.Start(); err != nil {
 		return errors.Join(err, log.Close())
 	}

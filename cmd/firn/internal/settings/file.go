@@ -35,7 +35,6 @@ func (s *Settings) ReadFile(path string, rules FileRules) error {
 	chosen := slices.ContainsFunc(rules.Alternatives, func(name string) bool { return s.flags.Lookup(name).Value.String() != "" })
 	for _, e := range entries {
 		f := s.flags.Lookup(e.Key)
-		s.inFile[e.Key] = e.Value.Value
 		switch {
 		case rules.Refused[e.Key] != "":
 			r.Fault(e.At, "%q cannot be set in this file; %s", e.Key, rules.Refused[e.Key])
@@ -45,27 +44,6 @@ func (s *Settings) ReadFile(path string, rules FileRules) error {
 		default:
 			s.sources[e.Key] = File
 			s.set(r, f, e, filepath.Dir(path))
-		}
-	}
-	if err := r.Err(); err != nil {
-		return inFile(path, err)
-	}
-	return nil
-}
-
-// CheckUnchanged returns an error if the file that [Settings.ReadFile] has read has got an unknown key, or
-// another value for one of the protections. Whoever has edited it must not take that to be in force.
-func (s *Settings) CheckUnchanged(path string, protections []string) error {
-	entries, r, err := readEntries(path)
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		switch {
-		case s.flags.Lookup(e.Key) == nil:
-			r.Fault(e.At, "there is no setting %q; %s", strictyaml.Clip(e.Key), s.hint(e.Key))
-		case slices.Contains(protections, e.Key) && e.Value.Value != s.inFile[e.Key]:
-			r.Fault(e.At, "%s has changed, but is not in force; restart the node", e.Key)
 		}
 	}
 	if err := r.Err(); err != nil {

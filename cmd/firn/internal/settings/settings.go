@@ -26,12 +26,11 @@ type Settings struct {
 	flags   *pflag.FlagSet
 	prefix  string // of the variables
 	sources map[string]Source
-	inFile  map[string]string // the text of each key that the file had
 }
 
 // New returns the settings of flags that were parsed already.
 func New(flags *pflag.FlagSet, prefix string) *Settings {
-	s := &Settings{flags, prefix, map[string]Source{}, map[string]string{}}
+	s := &Settings{flags, prefix, map[string]Source{}}
 	flags.VisitAll(func(f *pflag.Flag) {
 		if s.sources[f.Name] = Default; f.Changed {
 			s.sources[f.Name] = Flag

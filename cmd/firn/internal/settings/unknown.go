@@ -21,8 +21,8 @@ var injected = regexp.MustCompile(`^\w+_(SERVICE_HOST=|SERVICE_PORT(_\w+)?=\d+$|
 //
 // A name with the prefix must be a setting. Other names belong to clients and scripts, which may
 // pass them on as flags. So these are refused only if they resemble a setting that nothing has set:
-// any setting after a mistyped prefix, or one of the protections after the prefix's first word.
-func (s *Settings) CheckVariables(environ, protections []string) error {
+// any setting after a mistyped prefix, or one of nodeOnly after the product's name.
+func (s *Settings) CheckVariables(environ, nodeOnly []string) error {
 	var faults []string
 	for _, entry := range slices.Sorted(slices.Values(environ)) {
 		variable, value, _ := strings.Cut(entry, "=")
@@ -31,7 +31,7 @@ func (s *Settings) CheckVariables(environ, protections []string) error {
 		if isSetting || value == "" || injected.MatchString(entry) {
 			continue
 		}
-		meant := s.meantWithoutPrefix(name, value, protections)
+		meant := s.resembled(variable, value, nodeOnly)
 		if hasPrefix {
 			meant = cmdline.NearestFlag(s.flags, name)
 		}
@@ -48,39 +48,28 @@ func (s *Settings) CheckVariables(environ, protections []string) error {
 	return firn.Errorf(firn.ErrInvalid, "%s", strings.Join(faults, "\n"))
 }
 
-// valueKind ends a name such as FIRN_BUCKET_URL.
-var valueKind = regexp.MustCompile(`-(file|url|enabled)$`)
+// valueKind ends a name such as FIRN_TLS_DIR.
+var valueKind = regexp.MustCompile(`(file|dir|path|url|enabled)$`)
 
-// meantWithoutPrefix returns the unset setting that a variable resembles, or "".
-func (s *Settings) meantWithoutPrefix(name, value string, protections []string) string {
-	var all []string
-	s.flags.VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
-	prefix := flagName(s.prefix)
-	for i := range name {
-		head, rest := name[:i], name[i:]
-		if !strings.HasSuffix(head, "-") {
-			continue
+// resembled returns the unset setting whose variable is a slip away from this one, or "".
+func (s *Settings) resembled(variable, value string, nodeOnly []string) (meant string) {
+	got := strings.Replace(lettersOf(variable), "firndb", "firn", 1)
+	mayAskForIt := strings.HasPrefix(got, "firn") && !slices.Contains([]string{"0", "false", "no", "off"}, strings.ToLower(value))
+	s.flags.VisitAll(func(f *pflag.Flag) {
+		const longName = 8
+		slips := min(1+len(f.Name)/longName, 2)
+		resembles := func(prefix string) bool {
+			want := lettersOf(prefix + f.Name)
+			return min(spelling.Edits(slips, got, want), spelling.Edits(slips, valueKind.ReplaceAllString(got, ""), want)) <= slips
 		}
-		if spelling.Edits(1, head, prefix) <= 1 {
-			return s.unsetAmong(rest, all)
+		if meant != "" || s.sources[f.Name] != Default {
+			return
 		}
-		asksForIt := !slices.Contains([]string{"0", "false", "no", "off"}, strings.ToLower(value))
-		if meant := s.unsetAmong(rest, protections); meant != "" && asksForIt && strings.HasPrefix(prefix, head) {
-			return meant
+		if resembles(s.prefix) || mayAskForIt && slices.Contains(nodeOnly, f.Name) && resembles("firn") {
+			meant = f.Name
 		}
-	}
-	return ""
+	})
+	return meant
 }
 
-func (s *Settings) unsetAmong(name string, names []string) string {
-	if !slices.Contains(names, name) {
-		name = valueKind.ReplaceAllString(name, "")
-	}
-	if !slices.Contains(names, name) {
-		name = spelling.Mistyped(name, names)
-	}
-	if s.sources[name] != Default {
-		return ""
-	}
-	return name
-}
+func lettersOf(name string) string { return strings.ReplaceAll(flagName(name), "-", "") }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
@@ -106,7 +107,7 @@ func integer(text string, limit int64) (int64, error) {
 
 func (d *document) setACL(value []byte) error {
 	rights, err := looseMembers(value)
-	d.hasACL = slices.ContainsFunc(rights, func(right jsonline.Member) bool { return kurrentdb.Restricts(right.Value) })
+	d.hasACL = slices.ContainsFunc(rights, func(right jsonline.Member) bool { return access.Restricts(right.Value) })
 	for _, right := range rights {
 		if !slices.Contains([]string{"$r", "$w", "$d", "$mr", "$mw"}, right.Name) || !isRoles(right.Value) {
 			return errors.New("not an ACL")

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/server/wire"
 )
 
 const same = "have the same events"
@@ -21,7 +23,10 @@ func TestFromFirnsDoor(t *testing.T) {
 	from := old.door.host
 	db.importFrom(ctx, from, nil).has(same, "0 were copied")
 
-	old.write("plain", 5, firn.Metadata{Data: []byte(`{"$acl":{"$r":"ann"},"owner":"ann"}`)})
+	old.write("plain", 4)
+	withACL := wire.CopyStep{ID: firn.NewID(), Life: firn.Metadata{Data: []byte(`{"$acl":{"$r":"ann"},"owner":"ann"}`)}}
+	must(old.Copy(ctx, wire.CopyPart{Stream: "plain", Steps: []wire.CopyStep{withACL}}, // only an import stores one
+		wire.CopyPart{Stream: "plain", Revision: 4, Record: record.AppendDraft(nil, &firn.Draft{ID: firn.NewID(), Type: "T"})}))
 	old.write("truncated", 5, firn.Truncate{Before: 3})
 	old.write("emptied", 4, firn.Truncate{Before: 4})
 	old.write("limited", 5, firn.Limits{MaxCount: 2, MaxAge: time.Hour})

@@ -35,7 +35,7 @@ final class FirnProcess implements AutoCloseable {
       directory = Files.createTempDirectory(TempFiles.userDirectory(TempFiles.root()), "run-");
       try {
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(key -> key.toUpperCase(Locale.ROOT).startsWith("FIRN_"));
+        environment.keySet().removeIf(key -> key.toUpperCase(Locale.ROOT).startsWith("FIRN"));
         environment.put("FIRN_CONFIG_DIR", directory.toString()); // It has no contexts.
         environment.putAll(variables);
         // With pipes for its output, SIGPIPE could end an orphan before it has removed its data.

@@ -1,11 +1,13 @@
-package kurrentdb
+package access
 
 import (
 	"encoding/json"
 	"slices"
+
+	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
-// AddsRestriction reports whether a stream's metadata has an $acl that keeps somebody out in a way that
+// AddsRestriction reports whether a stream's metadata has a KurrentDB $acl that keeps somebody out in a way that
 // the stored metadata does not. Clients write an ACL back in their own order and form.
 func AddsRestriction(document, stored []byte) bool {
 	before := restrictions(stored)
@@ -15,12 +17,12 @@ func AddsRestriction(document, stored []byte) bool {
 // restrictions returns a canonical text for each right that not everybody has. What it does not
 // understand counts as a restriction.
 func restrictions(document []byte) (all []string) {
-	members, _ := objectMembers(document) // Firn's own metadata need not be an object
+	members, _ := jsonline.Members(document) // Firn's own metadata need not be an object
 	for _, m := range members {
 		if m.Name != "$acl" || string(m.Value) == "null" || string(m.Value) == `"$userStreamAcl"` { // clients' name for the default
 			continue
 		}
-		rights, err := objectMembers(m.Value)
+		rights, err := jsonline.Members(m.Value)
 		if err != nil {
 			all = append(all, string(m.Value))
 		}
