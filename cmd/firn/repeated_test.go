@@ -18,7 +18,7 @@ var (
 	destructiveVerbs = strings.Fields("erase delete remove drop cancel truncate limit rewind replay retry scavenge purge revoke")
 
 	// selectNothing are the flags of such commands that do not say what is removed or delivered again.
-	selectNothing = strings.Fields("expect id due dir bucket-endpoint bucket-key")
+	selectNothing = strings.Fields("expect id due dir examples bucket-endpoint bucket-key")
 )
 
 // twoValues has valid values for each type of flag.

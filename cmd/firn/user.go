@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +15,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -157,6 +161,31 @@ func (o *userFlags) run(c *console, cmd *cobra.Command, words []string, expect f
 		d.words = slices.Concat([]string{"user", cmd.CalledAs(), d.name}, o.Words(&change), d.words)
 		return s.changeUser(&d, token, expect != firn.None && change.Token == nil)
 	})
+}
+
+// checkFirstUser refuses the first user while a member is down, unless the leader is known to check that itself.
+func (s *session) checkFirstUser() error {
+	const leaderChecksFrom, downNoticedAfter = 8, 2 * time.Second // a cluster version; two rounds of the members' reports
+	users, err := s.db.Definitions(s.ctx, firn.UserDefinition, firn.Point{})
+	if len(users) > 0 || errors.Is(err, firn.ErrUnauthenticated) || errors.Is(err, firn.ErrForbidden) {
+		return nil // the change reports a refusal in its own words
+	} else if err != nil {
+		return err
+	}
+	status, err := s.db.Status(s.ctx, "")
+	leadsThisRelease := func(n wire.NodeStatus) bool { return n.ID == status.Leader && n.Version == server.Version() }
+	leaderChecks := status.Version >= leaderChecksFrom || slices.ContainsFunc(status.Nodes, leadsThisRelease)
+	if err != nil || leaderChecks || len(status.Nodes) <= 1 {
+		return err
+	}
+	s.patience.Rest()
+	_ = sleep.For(s.ctx, downNoticedAfter) // the next call reports an interruption
+	s.patience.Moved()
+	status, err = s.db.Status(s.ctx, "")
+	if i := slices.IndexFunc(status.Nodes, func(n wire.NodeStatus) bool { return !n.Up }); i >= 0 {
+		return firn.Errorf(firn.ErrUnavailable, "the first user was not created, because node %s is down, so it would miss it and serve local reads to anyone; start that node, or if it is lost, run firn cluster remove %[1]s", status.Nodes[i].ID)
+	}
+	return err
 }
 
 func (s *session) userOrSelf(words []string) (string, error) {
