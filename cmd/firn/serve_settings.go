@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,8 +18,9 @@ import (
 
 const servePrefix = "FIRN_SERVE_"
 
-// serveProtections are the settings without which a node works, but is less safe.
-var serveProtections = []string{"require-users", "issuers", "tls", "audit", "bucket", "bucket-key", "purge-within", "hold-version", "config"}
+// serveProtections are the settings without which a node works, but is less safe. The bucket is not
+// among them, because a script for backups may have its own FIRN_BUCKET.
+var serveProtections = []string{"require-users", "issuers", "tls", "audit", "purge-within", "hold-version", "config"}
 
 var serveFileRules = settings.FileRules{
 	Alternatives: []string{"bootstrap", "join"},
@@ -62,7 +64,8 @@ func (s serveSettings) read(c *console, o *serveOptions) error {
 	if c.environ == nil {
 		return nil
 	}
-	return s.CheckVariables(c.environ(), serveProtections)
+	isClients := func(entry string) bool { return strings.HasPrefix(entry, "FIRN_CONFIG_DIR=") }
+	return s.CheckVariables(slices.DeleteFunc(c.environ(), isClients), serveProtections)
 }
 
 // check is firn serve --check. No setting is a secret: tokens and keys are in files, and a URL
