@@ -128,12 +128,14 @@ func TestUnitReloadsNothing(t *testing.T) {
 	}
 }
 
-func TestReloadRefusesUnknownKeys(t *testing.T) {
+func TestReloadRefusesChangedProtections(t *testing.T) {
 	t.Parallel()
 	path := settingsFile(t, "audit: true\n")
 	n := startUnit(t, unitSocket(t), "--config", path)
-	putFile(t, path, "require-user: true")
-	n.reload(exitUsage, `did you mean "require-users"?`)
+	for text, want := range map[string]string{"require-user: true": `did you mean "require-users"?`, "audit: true\nrequire-users: true": "restart the node", "cache: 1GiB": "audit has changed"} {
+		putFile(t, path, text)
+		n.reload(exitUsage, want)
+	}
 	putFile(t, path, "audit: yes\ncache: 1GiB\nrequire-users: false\npurge-within: 1d")
 	n.reload(exitDone, "nothing to reload")
 }

@@ -40,7 +40,7 @@ func reloadNode(n local.Node, config *server.Config, settings serveSettings, fil
 	var failures, warnings []string
 	if file != "" {
 		config.Logger.Info("only certificates and issuers are reloaded; changed settings need a restart", "node", config.ID, "config", file)
-		if err := settings.CheckKeys(file); err != nil {
+		if err := settings.checkUnchanged(file); err != nil {
 			config.Logger.Error("the node keeps its previous settings", "node", config.ID, "error", err)
 			failures = append(failures, "the node keeps its previous settings: "+err.Error())
 		}

@@ -18,9 +18,12 @@ import (
 
 const servePrefix = "FIRN_SERVE_"
 
-// serveProtections are the settings without which a node works, but is less safe. The bucket is not
-// among them, because a script for backups may have its own FIRN_BUCKET.
-var serveProtections = []string{"require-users", "issuers", "tls", "audit", "purge-within", "hold-version", "config"}
+// serveProtections are the settings without which a node works, but is less safe. A script for backups may
+// have its own FIRN_BUCKET, but only a node has a use for nodeOnlyProtections.
+var (
+	nodeOnlyProtections = []string{"require-users", "issuers", "tls", "audit", "purge-within", "hold-version", "config"}
+	serveProtections    = append([]string{"bucket", "bucket-key"}, nodeOnlyProtections...)
+)
 
 var serveFileRules = settings.FileRules{
 	Alternatives: []string{"bootstrap", "join"},
@@ -65,7 +68,30 @@ func (s serveSettings) read(c *console, o *serveOptions) error {
 		return nil
 	}
 	isClients := func(entry string) bool { return strings.HasPrefix(entry, "FIRN_CONFIG_DIR=") }
-	return s.CheckVariables(slices.DeleteFunc(c.environ(), isClients), serveProtections)
+	return s.CheckVariables(slices.DeleteFunc(c.environ(), isClients), nodeOnlyProtections)
+}
+
+// checkUnchanged returns an error if the file has become invalid, or a restart would change a protection.
+// Whoever has edited the file must not take that to be in force.
+func (s serveSettings) checkUnchanged(file string) error {
+	cmd, _, err := newRootCommand(newConsole()).Find([]string{"serve"})
+	if err != nil {
+		return err
+	}
+	edited := newServeSettings(cmd)
+	edited.flags.VisitAll(func(f *pflag.Flag) {
+		f.Changed = s.Source(f.Name) == settings.Flag || s.Source(f.Name) == settings.Environment
+	})
+	if err := edited.ReadFile(file, serveFileRules); err != nil {
+		return err
+	}
+	for _, name := range serveProtections {
+		f := edited.flags.Lookup(name)
+		if isOverridden := f.Changed && edited.Source(name) != settings.File; !isOverridden && f.Value.String() != s.flags.Lookup(name).Value.String() {
+			return usage("%s: %s has changed, but is not in force; restart the node", file, name)
+		}
+	}
+	return nil
 }
 
 // check is firn serve --check. No setting is a secret: tokens and keys are in files, and a URL

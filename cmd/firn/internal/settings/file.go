@@ -52,17 +52,6 @@ func (s *Settings) ReadFile(path string, rules FileRules) error {
 	return nil
 }
 
-// CheckKeys returns an error if a file has an unknown key. It sets nothing.
-func (s *Settings) CheckKeys(path string) error {
-	entries, _, err := readEntries(path)
-	for _, e := range entries {
-		if s.flags.Lookup(e.Key) == nil {
-			return firn.Errorf(firn.ErrInvalid, "%s: there is no setting %q; %s", path, strictyaml.Clip(e.Key), s.hint(e.Key))
-		}
-	}
-	return err
-}
-
 // Value returns the text of one key in a file, or "".
 func Value(path, key string) (string, error) {
 	entries, _, err := readEntries(path)
