@@ -29,6 +29,11 @@ func (f *feed) apply(ctx context.Context, items []item) (done int, err error) {
 	if err := f.advance(ctx, tx, from, upTo, st); err != nil {
 		return 0, err
 	}
+	if f.database() == postgres {
+		if err := refuseHiddenRows(ctx, tx, f.set); err != nil {
+			return 0, err
+		}
+	}
 	t := newTx(tx, f.database(), f.guarded, f.set.number, f.set.tables)
 	guarded := false
 	for i := range items {

@@ -118,7 +118,7 @@ func (f *feed) commit(ctx context.Context, items []item) error {
 			return context.Cause(ctx)
 		case errors.Is(err, errMoved):
 			return err
-		case errors.Is(err, errUsedView):
+		case errors.Is(err, errUsedView), sqlState(err) == refused:
 			return fmt.Errorf("projection %s: %w", f.p.Name, err)
 		case !f.guarded && (errors.Is(err, errPassedOver) || sqlState(err) == aborted):
 			f.guarded = true

@@ -201,6 +201,7 @@ func (f *feed) replaceLost(ctx context.Context) (done bool, _ error) {
 // context ends or the set belongs to another run.
 func (f *feed) pulse(ctx context.Context) error {
 	replaced := map[int]time.Time{} // when a set was first seen to be obsolete
+	unprotected := false
 	for sleep.For(ctx, f.o.beat()) == nil {
 		if mine, err := update(ctx, f.db, beatSet, f.p.Name, f.set.number, f.run.String()); err == nil && !mine {
 			return errMoved
@@ -208,10 +209,15 @@ func (f *feed) pulse(ctx context.Context) error {
 		if head, _, err := f.source.Head(ctx, firn.Consistency{Local: true}); err == nil {
 			f.shown.lead(head)
 		}
-		f.shown.tick()
-		if err := f.protect(ctx); sqlState(err) == refused {
+		err := f.protect(ctx)
+		if sqlState(err) == refused {
 			return fmt.Errorf("projection %s: %w", f.p.Name, err)
 		}
+		if ctx.Err() == nil && (err != nil || unprotected) {
+			f.shown.hinder(err)
+		}
+		unprotected = err != nil
+		f.shown.tick()
 		f.tidy(ctx, replaced)
 	}
 	return nil
@@ -222,7 +228,7 @@ func (f *feed) protect(ctx context.Context) error {
 	if shown, _ := f.shown.get(); shown.Building || f.database() != postgres {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, f.o.beat()) // it may wait for readers, and the pulse must not stop
+	ctx, cancel := context.WithTimeout(ctx, switchWait) // the pulse must not stop
 	defer cancel()
 	_, err := f.db.ExecContext(ctx, block(obeyPolicies, f.set.tables, f.set.number, "{switches}", "false"))
 	return err

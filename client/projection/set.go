@@ -172,7 +172,7 @@ func (p *Projection) create(ctx context.Context, db *sql.DB, kind dialect, numbe
 			return fmt.Errorf("in Setup: %w", err)
 		}
 		if kind == postgres {
-			if _, err := tx.ExecContext(ctx, block(markPolicies, p.Tables, number)); err != nil {
+			if _, err := tx.ExecContext(ctx, block(restrictTables, p.Tables, number, "{switches}", "false")); err != nil {
 				return err
 			}
 		}
@@ -210,6 +210,11 @@ func replace(ctx context.Context, db *sql.DB, kind dialect, by *set, upTo firn.P
 		for _, s := range all {
 			if s.state != building {
 				former = append(former, s.tables...)
+			}
+		}
+		if kind == postgres {
+			if _, err := tx.ExecContext(ctx, block(restrictTables, by.tables, by.number, "{switches}", "true")); err != nil {
+				return err
 			}
 		}
 		done = true

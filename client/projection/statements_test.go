@@ -24,7 +24,8 @@ func TestStatementsAreShared(t *testing.T) {
 		"selectSets": selectSets, "insertSet": insertSet, "claimSet": claimSet, "advanceSet": advanceSet, "beatSet": beatSet,
 		"releaseSet": releaseSet, "retireSet": retireSet, "serveSet": serveSet, "deleteSet": deleteSet, "deleteFailed": deleteFailed,
 		"markLost": markLost, "selectStamp": selectStamp, "upsertStamp": upsertStamp, "deleteStamp": deleteStamp,
-		"selectUsed": selectUsed, "markPolicies": markPolicies, "replaceView": replaceView, "obeyPolicies": obeyPolicies,
+		"selectUsed": selectUsed, "restrictTables": restrictTables, "replaceView": replaceView, "obeyPolicies": obeyPolicies,
+		"checkPolicies": checkPolicies,
 	} {
 		if got := strings.Join(strings.Fields(own), " "); got != shared.Statements[name] {
 			t.Errorf("%s is\n%s\nbut the other languages have\n%s", name, got, shared.Statements[name])

@@ -45,6 +45,16 @@ func show(ctx context.Context, tx *sql.Tx, kind dialect, former []string, number
 	return err
 }
 
+// refuseHiddenRows fails if row-level security could hide rows of a set from its handlers.
+func refuseHiddenRows(ctx context.Context, tx *sql.Tx, s *set) error {
+	var names []string
+	for _, table := range s.tables {
+		names = append(names, tableName(table, s.number))
+	}
+	_, err := tx.ExecContext(ctx, block(checkPolicies, names, s.number))
+	return err
+}
+
 // errUsedView says that a handler has used a view while it showed another set than the handler's own.
 var errUsedView = errors.New("a handler has used the view of the tables that serve")
 

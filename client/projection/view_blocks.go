@@ -3,18 +3,75 @@ package projection
 // The blocks below run in PostgreSQL, so that the runners of all languages share their logic. A
 // block has no parameters: the runner fills in what is in braces. SQLSTATE FIRN1 is a refusal.
 
-// markPolicies marks the policies that a set's setup has created, with a hash of their definition.
-// The next setup may replace these. All others are an operator's.
-const markPolicies = `DO $$
-DECLARE step text;
+// restrictTables runs after a set's setup, and again at its switch. It takes from the new tables
+// the default privileges that the served ones lack, and the privileges and policies that an
+// operator has removed from those. To tell these from what is new, a table's comment lists what its
+// setup made: the number of columns, a hash for each privilege and policy (with a minus if it was
+// withheld), and the word open if it left row-level security off. A policy's comment marks it as
+// one that the next setup may replace. Until the switch, the policy firn_building hides the rows
+// from readers.
+const restrictTables = `DO $$
+DECLARE new record; old record; item record; made text; step text; is_withheld boolean;
 BEGIN
-  FOR step IN SELECT format('COMMENT ON POLICY %I ON %I IS %L', polname, tablename,
-      concat_ws(' ', obj_description(p.oid, 'pg_policy'),
-        'replaceable:' || md5((permissive, roles, cmd, qual, with_check)::text)))
-    FROM unnest(string_to_array('{tables}', ' ')) name
-    JOIN pg_policies ON schemaname = current_schema() AND tablename = name || '_{number}'
-    JOIN pg_policy p ON polrelid = to_regclass(name || '_{number}') AND polname = policyname
-  LOOP EXECUTE step; END LOOP;
+  FOR new IN SELECT c.*, base, coalesce(obj_description(c.oid, 'pg_class'), '') AS note
+    FROM unnest(string_to_array('{tables}', ' ')) base JOIN pg_class c
+      ON c.oid = to_regclass(base || '_{number}') AND relkind IN ('r', 'p') AND pg_has_role(relowner, 'USAGE')
+  LOOP
+    SELECT c.*, substring(obj_description(c.oid, 'pg_class') FROM 'firn-setup:.*') AS note,
+        (name, version) IN (SELECT name, version FROM firn_projections WHERE set_number = {number}) AS is_same
+      INTO old FROM firn_projections JOIN pg_class c ON c.oid = to_regclass(new.base || '_' || set_number)
+      WHERE state <> 'building' AND c.oid <> new.oid AND new.base = ANY (string_to_array(tables, ' '))
+      ORDER BY state = 'serving' DESC,
+        pg_get_viewdef(to_regclass(quote_ident(new.base))) ~ (relname || '\M') DESC, set_number DESC;
+    made := 'firn-setup:' || new.relnatts;
+    FOR item IN WITH items (relation, rule, policy, undo, is_default) AS (
+        SELECT c.oid, concat_ws(' ', privilege_type, list, grantee::regrole), NULL,
+          format('REVOKE %s %s ON %I FROM %s', privilege_type, list, relname,
+            coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')),
+          list = '' AND (grantee, privilege_type) IN (SELECT d.grantee, d.privilege_type
+            FROM pg_default_acl, aclexplode(defaclacl) d
+            WHERE defaclrole = relowner AND defaclobjtype = 'r' AND defaclnamespace IN (0, relnamespace))
+        FROM pg_class c, LATERAL (SELECT '' AS list, relacl AS acl UNION ALL
+          SELECT format('(%I)', attname), attacl FROM pg_attribute WHERE attrelid = c.oid) a, aclexplode(acl)
+        WHERE c.oid IN (old.oid, new.oid) AND grantee <> new.relowner
+        UNION SELECT quote_ident(tablename)::regclass, regexp_replace((permissive, roles, cmd, qual,
+            with_check)::text, format('\m(%s)_\d+', replace('{tables}', ' ', '|')), '\1', 'g'),
+          policyname, format('DROP POLICY %I ON %I', policyname, tablename), false
+        FROM pg_policies WHERE schemaname = current_schema() AND tablename IN (old.relname, new.relname))
+      SELECT *, left(md5(rule), 10) AS hash, EXISTS (SELECT FROM items o
+          WHERE relation = old.oid AND (o.rule = n.rule OR o.policy = n.policy)) AS is_served
+        FROM items n WHERE relation = new.oid
+    LOOP
+      is_withheld := old.oid IS NOT NULL AND NOT item.is_served
+        AND (item.policy IS NULL OR old.relrowsecurity)
+        AND (item.is_default OR coalesce(old.note ~ item.hash, old.is_same))
+        AND (NOT {switches} OR strpos(new.note, '+' || item.hash) > 0);
+      IF is_withheld THEN EXECUTE item.undo; END IF;
+      made := made || CASE WHEN is_withheld THEN ' -' ELSE ' +' END || item.hash;
+    END LOOP;
+
+    IF {switches} THEN
+      CONTINUE WHEN NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = new.oid AND polname = 'firn_building');
+      EXECUTE format('DROP POLICY firn_building ON %I', new.relname);
+      IF new.note ~ 'firn-setup:.* open' THEN
+        EXECUTE format('ALTER TABLE %I DISABLE ROW LEVEL SECURITY', new.relname);
+      END IF;
+      CONTINUE;
+    END IF;
+    FOR step IN SELECT format('COMMENT ON POLICY %I ON %I IS %L', polname, tablename,
+        concat_ws(' ', obj_description(p.oid, 'pg_policy'),
+          'replaceable:' || md5((permissive, roles, cmd, qual, with_check)::text)))
+      FROM pg_policies JOIN pg_policy p ON polrelid = new.oid AND polname = policyname
+      WHERE schemaname = current_schema() AND tablename = new.relname
+    LOOP EXECUTE step; END LOOP;
+    IF old.relrowsecurity THEN
+      EXECUTE format('ALTER TABLE %I ENABLE ROW LEVEL SECURITY', new.relname);
+      EXECUTE format('CREATE POLICY firn_building ON %I AS RESTRICTIVE USING (session_user = %L'
+        ' OR pg_has_role(%L, ''USAGE''))', new.relname, session_user, pg_get_userbyid(new.relowner));
+      IF NOT new.relrowsecurity THEN made := made || ' open'; END IF;
+    END IF;
+    EXECUTE format('COMMENT ON TABLE %I IS %L', new.relname, ltrim(new.note || ' ' || made));
+  END LOOP;
 END $$`
 
 // replaceView makes a view show the table of another set, and keeps what an operator has set on the
@@ -41,15 +98,26 @@ BEGIN
     WHERE ev_class = v.oid AND rulename = '_RETURN' AND classid = r.tableoid AND objid = r.oid
       AND c.oid = refobjid AND c.relname ~ '^{view}_\d+$';
   IF FOUND THEN
-    EXECUTE format('CREATE VIEW firn_plain_view AS SELECT * FROM %s', old.oid::regclass);
+    /* A column may be missing or have another name only if the table has changed after the view. */
+    EXECUTE format('CREATE VIEW firn_plain_view AS SELECT %s FROM %s', (
+      SELECT string_agg(format('%I AS %I', t.attname, CASE WHEN is_later THEN coalesce(w.attname, t.attname)
+        ELSE t.attname END), ', ' ORDER BY n)
+      FROM (SELECT *, xmin, row_number() OVER (ORDER BY attnum) n FROM pg_attribute
+        WHERE attrelid = old.oid AND attnum > 0 AND NOT attisdropped) t
+      LEFT JOIN pg_attribute w ON w.attrelid = v.oid AND w.attnum = n
+      JOIN pg_rewrite r ON ev_class = v.oid AND rulename = '_RETURN',
+        coalesce(age(t.xmin) < age(coalesce(w.xmin, r.xmin))) is_later
+      WHERE n <= v.relnatts OR NOT is_later OR t.attacl IS NOT NULL
+        OR t.attnum <= substring(obj_description(old.oid, 'pg_class') FROM 'firn-setup:(\d+)')::integer),
+      old.oid::regclass);
     plain := rtrim(pg_get_viewdef('firn_plain_view'::regclass), ';');
     DROP VIEW firn_plain_view;
     filter := substring(replace(pg_get_viewdef(v.oid), plain, '') FROM '^(\s+WHERE .*|);$');
   END IF;
   IF filter IS NULL THEN
     RAISE 'the view {view} was redefined, and only a WHERE clause can be kept; move the rest to a view'
-      ' of your own, and define it as SELECT * FROM % again', coalesce(old.relname, 'its table')
-      USING ERRCODE = 'FIRN1';
+      ' of your own, drop {view}, create it as SELECT * FROM %, and grant its privileges again',
+      coalesce(old.relname, 'its table') USING ERRCODE = 'FIRN1';
   END IF;
   numbered := format('\m(%s)%s\M', replace('{tables}', ' ', '|'), substring(old.relname FROM '_\d+$'));
 
@@ -67,8 +135,9 @@ BEGIN
     has_policies := EXISTS (SELECT FROM pg_policy WHERE polrelid = new.oid);
     CONTINUE WHEN (has_policies OR new.relrowsecurity) AND strpos(p.note, p.mark) > 0;
     IF has_policies THEN
-      RAISE 'the policy % of % is not among those of {view}_{number}; to keep it, run %; to do without it,'
-        ' run COMMENT ON POLICY % ON % IS %', p.policyname, old.relname, p.copy, quote_ident(p.policyname),
+      RAISE 'the policy % of % is not among those of {view}_{number}; to keep it, run DROP POLICY IF'
+        ' EXISTS % ON {view}_{number}; %; to do without it, run COMMENT ON POLICY % ON % IS %',
+        p.policyname, old.relname, quote_ident(p.policyname), p.copy, quote_ident(p.policyname),
         old.relname, quote_literal(p.mark) USING ERRCODE = 'FIRN1';
     END IF;
     steps := steps || p.copy;
@@ -97,7 +166,7 @@ BEGIN
       UNION SELECT tableoid, oid, 0, format('RULE %I ON "{view}"', rulename)
         FROM pg_rewrite WHERE ev_class = v.oid),
     grants AS (
-      SELECT c.oid, format('GRANT %s %s ON %I TO %s %s', privilege_type, list,
+      SELECT c.oid, grantee, privilege_type, format('GRANT %s %s ON %I TO %s %s', privilege_type, list,
         CASE c.oid WHEN v.oid THEN v.relname ELSE new.relname END,
         coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'),
         CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END) AS statement
@@ -122,9 +191,15 @@ BEGIN
       UNION SELECT 8, statement FROM grants WHERE oid = v.oid
       UNION SELECT 5, regexp_replace('CREATE OR REPLACE' || substr(pg_get_ruledef(oid), 7),
         numbered, '\1_{number}', 'g') FROM pg_rewrite WHERE ev_class = v.oid AND rulename <> '_RETURN'
-      UNION SELECT 9, statement FROM grants WHERE oid = old.oid
-        AND (concat(v.reloptions) ~ 'security_invoker' OR v.relowner <> new.relowner
-          OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_policy'::regclass AND refobjid = old.oid))
+      UNION SELECT 9, statement FROM grants g WHERE oid = old.oid AND privilege_type = 'SELECT'
+        AND NOT has_any_column_privilege(grantee, new.oid, 'SELECT')
+        AND grantee NOT IN (SELECT a.grantee FROM aclexplode(new.relacl) a)
+        AND (grantee = v.relowner OR EXISTS (SELECT FROM pg_policy o, pg_depend
+            WHERE classid = o.tableoid AND objid = o.oid AND refobjid = old.oid AND polrelid <> old.oid)
+          OR (concat(v.reloptions) ~ 'security_invoker' OR old.relrowsecurity)
+            AND (has_any_column_privilege(grantee, v.oid, 'SELECT') OR EXISTS (SELECT FROM grants r
+              WHERE r.oid = v.oid AND r.privilege_type = 'SELECT' AND r.grantee <> v.relowner
+                AND (g.grantee = 0 OR pg_has_role(r.grantee, g.grantee, 'USAGE')))))
     ) s (turn, statement) WHERE is_dropped OR turn IN (5, 9) ORDER BY turn);
   FOREACH step IN ARRAY steps LOOP EXECUTE step; END LOOP;
 EXCEPTION WHEN syntax_error_or_access_rule_violation OR feature_not_supported THEN
@@ -149,8 +224,10 @@ BEGIN
       RAISE 'the view % would bypass the row-level security of %; upgrade to PostgreSQL 15 or later',
         v.relname, v.source USING ERRCODE = 'FIRN1';
     END IF;
+    IF NOT {switches} THEN SET LOCAL lock_timeout = '100ms'; END IF; /* new readers wait behind it */
     EXECUTE format('ALTER VIEW %I SET (security_invoker = true)', v.relname);
-    FOR reader IN SELECT is_whole, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS name
+    FOR reader IN SELECT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS name,
+        is_whole AND NOT has_any_column_privilege(grantee, v.source, 'SELECT') AS is_whole
       FROM (SELECT v.is_plain, v.relacl UNION ALL SELECT false, attacl FROM pg_attribute
         WHERE attrelid = v.oid) a (is_whole, acl), aclexplode(acl)
       WHERE privilege_type = 'SELECT' AND NOT has_table_privilege(grantee, v.source, 'SELECT')
@@ -159,11 +236,36 @@ BEGIN
         EXECUTE format('GRANT SELECT ON %s TO %s', v.source, reader.name);
       ELSIF {switches} THEN
         RAISE 'to obey row-level security, % needs its readers to read all of %; if % may, run GRANT SELECT'
-          ' ON % TO %', v.relname, v.source, reader.name, v.source, reader.name USING ERRCODE = 'FIRN1';
+          ' ON % TO %; otherwise revoke its privileges on the view', v.relname, v.source, reader.name,
+          v.source, reader.name USING ERRCODE = 'FIRN1';
       END IF;
     END LOOP;
   END LOOP;
 EXCEPTION WHEN insufficient_privilege THEN
   RAISE 'the view % bypasses the row-level security of %; as its owner, run ALTER VIEW % SET'
     ' (security_invoker = true)', v.relname, v.source, quote_ident(v.relname) USING ERRCODE = 'FIRN1';
+WHEN lock_not_available THEN
+  RAISE 'the view % bypasses the row-level security of % until the transactions that use it have ended;'
+    ' pg_locks lists them', v.relname, v.source USING ERRCODE = 'lock_not_available';
+END $$`
+
+// checkPolicies refuses tables whose policies could hide rows from a handler, because its UPDATE or
+// DELETE would skip them without an error. It takes the tables' real names.
+const checkPolicies = `DO $$
+DECLARE t regclass;
+BEGIN
+  FOR t IN SELECT oid FROM unnest(string_to_array('{tables}', ' ')) name, to_regclass(name) oid
+    WHERE has_table_privilege(oid, 'SELECT')
+  LOOP
+    EXECUTE format('LOCK %s IN ACCESS SHARE MODE', t); /* so that the answer holds until the commit */
+    CONTINUE WHEN NOT row_security_active(t);
+    CONTINUE WHEN (SELECT bool_or(polpermissive AND polcmd = '*' AND is_true)
+        AND bool_and(polpermissive OR is_true)
+      FROM pg_policy, coalesce(pg_get_expr(polqual, polrelid) = 'true', false) is_true
+      WHERE polrelid = t AND polqual IS NOT NULL AND polname <> 'firn_building'
+        AND EXISTS (SELECT FROM unnest(polroles) r WHERE r = 0 OR pg_has_role(r, 'USAGE')));
+    RAISE 'row-level security applies to the runner, so a handler could miss rows of %; run CREATE POLICY'
+      ' firn_runner ON % TO % USING (true), add that to the setup, and let no restrictive policy apply to'
+      ' that role', t, t, quote_ident(current_user) USING ERRCODE = 'FIRN1';
+  END LOOP;
 END $$`

@@ -15,6 +15,8 @@ from firn.projection import ProjectionError
 SAME, OTHER = "tenant TEXT, n INTEGER", "n INTEGER, tenant TEXT"
 OWN_ROWS = "CREATE POLICY own ON {t} USING (tenant = current_user)"
 ENABLE = "ALTER TABLE {t} ENABLE ROW LEVEL SECURITY"
+GRANT = "GRANT SELECT ON {t} TO {r}"
+DEFAULT = "ALTER DEFAULT PRIVILEGES IN SCHEMA {r} GRANT SELECT ON TABLES TO {r}"
 both_paths = pytest.mark.parametrize("columns", [SAME, OTHER], ids=["same", "other"])
 
 
@@ -56,10 +58,21 @@ class Invoices:
         assert serving == [(self.version,)]
         return str(refused.value)
 
-    def visible(self) -> int:
+    def visible(self, relation: str = "invoices") -> int:
         with self.bench.connect() as connection:
-            connection.execute(f"SET ROLE {self.reader}")
-            return len(connection.execute("SELECT * FROM invoices").fetchall())
+            connection.execute(f"SET SESSION AUTHORIZATION {self.reader}")
+            return len(connection.execute(f"SELECT * FROM {relation}").fetchall())
+
+    def may(self, privilege: str = "SELECT") -> bool:
+        """Whether the reader has the privilege on all columns of the table that serves."""
+        question = f"SELECT has_table_privilege('{self.reader}', 'invoices_{self.version}', '{privilege}')"
+        return bool(self.bench.sql(question)[0][0])
+
+    def build(self, *setup: str) -> None:
+        """Fills the next table, but leaves the switch to a later `deploy`."""
+        self.do("CREATE RULE stay AS ON DELETE TO invoices DO INSTEAD UPDATE {t} SET n = 0")
+        self.refusal(*setup, columns="tenant TEXT")
+        self.do("DROP RULE stay ON invoices")
 
 
 @pytest.fixture
@@ -104,7 +117,7 @@ def test_a_policy_that_the_setup_lacks_stops_the_switch(
 ) -> None:
     invoices.deploy(ENABLE, OWN_ROWS)
     invoices.do("GRANT SELECT ON invoices, {t} TO {r}", "CREATE POLICY audit ON {t} TO {r} USING (true)")
-    invoices.do(invoices.refusal(ENABLE, OWN_ROWS).split(", run ")[remedy].partition(";")[0])
+    invoices.do(invoices.refusal(ENABLE, OWN_ROWS).split(", run ")[remedy].partition("; to do")[0])
     invoices.deploy(ENABLE, OWN_ROWS)
     assert invoices.visible() == visible
     invoices.do("DROP POLICY IF EXISTS audit ON {t}", "ALTER POLICY own ON {t} USING (false)")
@@ -144,18 +157,145 @@ def test_what_cannot_be_kept_stops_the_switch(invoices: Invoices) -> None:
     invoices.do("CREATE OR REPLACE VIEW invoices AS SELECT left(tenant, 1) AS tenant, n FROM {t}")
     assert "was redefined" in invoices.refusal(ENABLE)
     invoices.do("CREATE OR REPLACE VIEW invoices AS SELECT * FROM {t}; GRANT SELECT (n) ON invoices TO {r}")
-    invoices.do(invoices.refusal(ENABLE).partition(", run ")[2])
+    invoices.do(invoices.refusal(ENABLE).split(", run ")[1].partition(";")[0])
     invoices.deploy(ENABLE)
     invoices.do("CREATE RULE zero AS ON DELETE TO invoices DO INSTEAD UPDATE {t} SET n = 0")
     assert "RULE zero" in invoices.refusal(columns="tenant TEXT")
 
 
 def test_policies_outlast_their_view(invoices: Invoices) -> None:
-    grant = "GRANT SELECT ON {t} TO {r}"
-    invoices.deploy(grant)
+    invoices.deploy(GRANT)
     invoices.do(ENABLE, OWN_ROWS, "DROP VIEW invoices")
-    invoices.deploy(grant)
+    invoices.deploy(GRANT)
     invoices.do("GRANT SELECT ON invoices TO {r}")
     assert invoices.visible() == 1
     invoices.do("DROP TABLE invoices_1, invoices_2 CASCADE")
     invoices.deploy()
+
+
+def test_a_switch_restores_no_privilege_that_the_setup_withdrew(invoices: Invoices) -> None:
+    invoices.deploy(ENABLE, OWN_ROWS, "GRANT SELECT, UPDATE ON {t} TO {r}")
+    invoices.do("GRANT SELECT ON invoices TO {r}")
+    invoices.deploy(ENABLE, OWN_ROWS)
+    assert (invoices.visible(), invoices.may("UPDATE")) == (1, False)
+    invoices.deploy(
+        ENABLE, OWN_ROWS, "GRANT SELECT (tenant, n) ON {t} TO {r}", columns=SAME + ", margin TEXT"
+    )
+    assert not invoices.may()
+
+
+def test_a_table_keeps_only_the_readers_of_its_view(invoices: Invoices) -> None:
+    invoices.deploy(ENABLE, OWN_ROWS)
+    invoices.do("GRANT {r}_owner TO {r}; GRANT SELECT ON {t} TO {r}_owner; GRANT SELECT ON invoices TO {r}")
+    invoices.deploy(ENABLE, OWN_ROWS)
+    assert invoices.visible() == 1
+    invoices.do("REVOKE SELECT ON invoices FROM {r}")
+    invoices.deploy(ENABLE, OWN_ROWS)
+    assert not invoices.may()
+
+
+@pytest.mark.parametrize("by_default", [True, False])
+@pytest.mark.parametrize("during_build", [True, False])
+def test_a_revoked_privilege_stays_revoked(invoices: Invoices, by_default: bool, during_build: bool) -> None:
+    setup = () if by_default else (GRANT,)
+    if by_default:
+        invoices.do(DEFAULT)
+    invoices.deploy(*setup)
+    invoices.deploy(*setup)
+    assert invoices.may()
+    if during_build:
+        invoices.build(*setup)
+    invoices.do("REVOKE ALL ON {t} FROM {r}")
+    for _ in range(2):
+        invoices.deploy(*setup, columns="tenant TEXT")
+        assert not invoices.may()
+    invoices.do(GRANT)
+    invoices.deploy(*setup)
+    assert invoices.may()
+
+
+def test_a_privilege_on_the_table_being_built_is_kept(invoices: Invoices) -> None:
+    invoices.do(DEFAULT)
+    invoices.deploy()
+    invoices.do("REVOKE ALL ON {t} FROM {r}; CREATE OR REPLACE VIEW invoices AS SELECT * FROM {t} WHERE true")
+    invoices.do(invoices.refusal(ENABLE, OWN_ROWS).split(", run ")[1].partition(";")[0])
+    invoices.deploy(ENABLE, OWN_ROWS)
+    assert invoices.visible() == 1
+
+
+@pytest.mark.parametrize("setup", [(), (ENABLE, "CREATE POLICY own ON {t} USING (true)")])
+def test_a_table_being_built_is_no_way_around_a_policy(invoices: Invoices, setup: tuple[str, ...]) -> None:
+    invoices.do(DEFAULT)
+    invoices.deploy(*setup)
+    invoices.do(ENABLE, "DROP POLICY IF EXISTS own ON {t}", OWN_ROWS)
+    invoices.build(*setup)
+    assert invoices.visible("invoices_2") == 0
+    if setup:  # the two policies have one name
+        refusal = invoices.refusal(*setup, columns="tenant TEXT")
+        invoices.do(refusal.split(", run ")[1].partition("; to do")[0])
+    invoices.deploy(*setup, columns="tenant TEXT")
+    assert (invoices.visible(), invoices.visible("invoices_2")) == (1, 1)
+
+
+@pytest.mark.parametrize("is_recorded", [True, False])
+def test_a_dropped_policy_stays_dropped(invoices: Invoices, is_recorded: bool) -> None:
+    setup = ENABLE, OWN_ROWS, GRANT, "CREATE POLICY wide ON {t} USING (true)"
+    invoices.deploy(*setup)
+    invoices.do("GRANT SELECT ON invoices TO {r}; DROP POLICY wide ON {t}")
+    if not is_recorded:  # then only the same version is known to have the same setup
+        invoices.do("COMMENT ON TABLE {t} IS NULL; UPDATE firn_projections SET version = 2")
+    for _ in range(2):
+        invoices.deploy(*setup)
+        assert invoices.visible() == 1
+
+
+@pytest.mark.parametrize("change", ["ADD note TEXT", "RENAME n TO m"])
+@pytest.mark.parametrize("comment", ["", "COMMENT ON TABLE {t} IS NULL"])
+def test_an_altered_table_is_no_redefined_view(invoices: Invoices, change: str, comment: str) -> None:
+    invoices.deploy()
+    invoices.do("CREATE OR REPLACE VIEW invoices AS SELECT * FROM {t} WHERE tenant = current_user", comment)
+    invoices.do("GRANT SELECT ON invoices TO {r}", "ALTER TABLE {t} " + change)
+    invoices.deploy(columns="tenant TEXT, m INTEGER, note TEXT")
+    assert invoices.visible() == 1
+
+
+def test_a_view_that_hides_or_renames_a_column_stops_the_switch(invoices: Invoices) -> None:
+    invoices.deploy()
+    invoices.do("ALTER VIEW invoices RENAME n TO m")
+    assert "was redefined" in invoices.refusal()
+    invoices.do("DROP VIEW invoices; CREATE VIEW invoices AS SELECT tenant FROM {t}")
+    invoices.do("ALTER TABLE {t} ALTER n SET STATISTICS 5")
+    assert "was redefined" in invoices.refusal()
+    invoices.do("DROP VIEW invoices; CREATE VIEW invoices AS SELECT * FROM {t}")
+    invoices.deploy()
+
+
+def test_a_long_reader_is_reported_and_stalls_nobody(
+    invoices: Invoices, caplog: pytest.LogCaptureFixture
+) -> None:
+    invoices.deploy()
+    invoices.do("GRANT SELECT ON invoices TO {r}", ENABLE, OWN_ROWS)
+    invoices.version -= 1
+    with invoices.bench.connect() as reader, reader.transaction():
+        reader.execute("SELECT * FROM invoices")
+        invoices.bench.start(invoices.projection())
+        until(lambda: "bypasses the row-level security" in caplog.text)
+        invoices.bench.wait_for(invoices.bench.db.append(NewEvent(f"{invoices.name}-b", "Billed")))
+        for _ in range(20):
+            invoices.do("SET lock_timeout = '1s'; SELECT FROM invoices, pg_sleep(0.01)")
+    until(lambda: invoices.visible() == 1)
+
+
+def test_policies_that_bind_the_runner_must_admit_it(invoices: Invoices) -> None:
+    invoices.bench.options["options"] += f" -c role={invoices.reader}_owner"
+    invoices.bench.database = invoices.bench._connect()
+    setup = ENABLE, ENABLE.replace("ENABLE", "FORCE"), OWN_ROWS
+    with pytest.raises(ProjectionError, match="a handler could miss") as refused:
+        invoices.deploy(*setup)
+    invoices.do(str(refused.value).split("; run ")[1].partition(",")[0])
+    invoices.deploy(*setup)
+    invoices.do("CREATE POLICY r ON {t} AS RESTRICTIVE TO {r} USING (false)", "DROP POLICY own ON {t}")
+    admit = "CREATE POLICY runner ON {t} TO {r}_owner USING (true)"
+    invoices.do(invoices.refusal(*setup, admit).split(", run ")[1].partition("; to do")[0])
+    invoices.deploy(*setup, admit)
+    assert invoices.bench.sql("SELECT count(*) FROM invoices") == [(3,)]

@@ -336,6 +336,31 @@ test("views obey row-level security, and a switch keeps it or fails", async (t) 
   ]);
 });
 
+test("a reader that keeps a view from obeying is reported", async (t) => {
+  const { add, counting, pool, sql, start, wait, warnings } = await prepare(t);
+  await counting().rebuild();
+  await sql("ALTER TABLE counts_1 ENABLE ROW LEVEL SECURITY");
+  const reader = await pool.connect();
+  try {
+    await reader.query("BEGIN; SELECT * FROM counts");
+    start(counting({ takeover: 400 }));
+    await until(() => warnings.some(({ message }) => message.includes("bypasses the row-level")));
+    await wait(await add("a"));
+  } finally {
+    reader.release(true);
+  }
+});
+
+test("a runner stops if policies could hide rows from its handlers", async (t) => {
+  const { add, category, counting, pool, sql } = await prepare(t);
+  await sql(`CREATE ROLE ${category}; ALTER SCHEMA ${category} OWNER TO ${category}`);
+  pool.options.options += ` -c role=${category}`;
+  await counting().rebuild();
+  await sql("ALTER TABLE counts_1 ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+  await add("a");
+  await assert.rejects(counting().run(), { name: "ProjectionError", message: /could miss rows/ });
+});
+
 const losses = {
   restore: `UPDATE firn_projections SET history = '${randomUUID()}'`,
   rollback: "UPDATE firn_projections_times SET micros = micros - 1000000",

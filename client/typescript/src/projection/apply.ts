@@ -10,6 +10,7 @@ import type { Item, Plan } from "./definition.js";
 import { HandlerError } from "./errors.js";
 import type { Page } from "./page.js";
 import { namesOf, noHistory, type Sets, type TableSet } from "./sets.js";
+import { checkPolicies } from "./views.js";
 
 const eventsFirst = 100;
 const eventsMax = 2000;
@@ -42,6 +43,7 @@ export class Applier {
       await this.#sets.transact(async (tx) => {
         await this.#sets.advance(tx, set, page);
         if (page.items.length === 0) return;
+        await checkPolicies(tx, Object.values(tables));
         await tx.lend(
           set.state === "building" ? set.tables : [],
           async (client) => {

@@ -1,7 +1,7 @@
 // Replaces the table set that serves with one that has caught up, and later drops the old one.
 
 import type { FirnWarning } from "../warnings.js";
-import { describe } from "./database.js";
+import { describe, isLocked } from "./database.js";
 import type { Plan } from "./definition.js";
 import { Moved, ProjectionError } from "./errors.js";
 import { namesOf, type Sets, type TableSet } from "./sets.js";
@@ -51,6 +51,13 @@ export class Replacement {
       this.paused = undefined;
       return false;
     }
+  }
+
+  async protect(serving: TableSet): Promise<void> {
+    await this.#sets.protect(serving).catch((error) => {
+      if (!isLocked(error)) throw error;
+      this.#blocked("cannot protect its views", error);
+    });
   }
 
   /** Drops the sets that were replaced, and those of lower versions that never served. */

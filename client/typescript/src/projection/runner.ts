@@ -240,6 +240,7 @@ export class Runner {
     this.#beatAt = performance.now() + this.#beatMs;
     const sets = await this.#sets.beat(set);
     if (set.state !== "serving") return;
+    await this.#replacement.protect(set);
     await this.#replacement.dropObsolete(set, sets);
     this.#replacement.warnOfAbandoned(set, sets);
   }

@@ -7,7 +7,7 @@ import type { Plan, Tables } from "./definition.js";
 import { Moved, ProjectionError, SupersededError } from "./errors.js";
 import type { Page, Stamp } from "./page.js";
 import * as sql from "./statements.js";
-import { markPolicies, obeyPolicies, show } from "./views.js";
+import { obeyPolicies, restrictTables, show } from "./views.js";
 
 export const noHistory = "00000000-0000-0000-0000-000000000000";
 /** As the run of a set whose checkpoint the store has refused. */
@@ -153,7 +153,7 @@ export class Sets {
           `the setup of projection ${name} has not created the table ${real}; ${remedy}`,
         );
       }
-      if (!inPlace) await markPolicies(tx, created);
+      if (!inPlace) await restrictTables(tx, created, { switches: false });
       if (state === "serving") await show(tx, [], created);
       return created;
     });
@@ -204,10 +204,13 @@ export class Sets {
   beat(set: TableSet): Promise<TableSet[]> {
     return this.transact(async (tx) => {
       await change(tx, sql.beatSet, this.#name, set.number, this.run);
-      // Row-level security can be enabled at any time.
-      if (set.state === "serving") await obeyPolicies(tx, set, { switches: false });
       return this.#select(tx);
     });
+  }
+
+  /** Makes the views obey row-level security, which can be enabled at any time. */
+  protect(set: TableSet): Promise<void> {
+    return this.transact((tx) => obeyPolicies(tx, set, { switches: false }));
   }
 
   async stamp(set: TableSet): Promise<Stamp | undefined> {
@@ -233,6 +236,7 @@ export class Sets {
       if (current) return false;
       await change(tx, sql.serveSet, this.#name, set.number, this.run, set.position);
       const former = sets.flatMap(({ state, tables }) => (state === "retired" ? tables : []));
+      await restrictTables(tx, set, { switches: true });
       await show(tx, former, set);
       return true;
     });

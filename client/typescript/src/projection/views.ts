@@ -23,8 +23,16 @@ export async function show(tx: Transaction, former: readonly string[], set: Numb
   await obeyPolicies(tx, set, { switches: true });
 }
 
-export function markPolicies(tx: Transaction, set: Numbered): Promise<void> {
-  return run(tx, sql.markPolicies, set);
+export function restrictTables(
+  tx: Transaction,
+  set: Numbered,
+  { switches }: { switches: boolean },
+) {
+  return run(tx, sql.restrictTables.replaceAll("{switches}", String(switches)), set);
+}
+
+export function checkPolicies(tx: Transaction, names: readonly string[]): Promise<void> {
+  return run(tx, sql.checkPolicies, { tables: names, number: 0 });
 }
 
 export function obeyPolicies(tx: Transaction, set: Numbered, { switches }: { switches: boolean }) {

@@ -17,6 +17,7 @@ from ._host import Tasks, Threads
 from ._page import Page
 from ._sets import BUILDING, NO_HISTORY, Sets, TableSet
 from ._transaction import describe, is_locked
+from ._views import check_policies
 
 _EVENTS_FIRST, _EVENTS_MAX = 100, 2000
 _HANDLERS_SECONDS = 0.5  # for one page
@@ -43,6 +44,7 @@ class Applier:
                 await self._sets.advance(tx, at, page)
                 if not page:
                     return 0
+                await check_policies(tx, list(tables.values()))
                 async with tx.lend(at.tables if at.state == BUILDING else ()):
                     began = monotonic()
                     try:

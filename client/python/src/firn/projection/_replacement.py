@@ -9,7 +9,7 @@ from .._session import log
 from ._definition import Projection
 from ._errors import Moved, ProjectionError
 from ._sets import BUILDING, RETIRED, Sets, TableSet
-from ._transaction import describe
+from ._transaction import describe, is_locked
 
 _SWITCH_PAUSE_SECONDS = 2  # new readers wait behind a switch that waits, so they then get as long
 
@@ -53,6 +53,14 @@ class Replacement:
         self.paused = None
         log.info("projection %s serves version %d", self._projection.name, to.version)
         return True
+
+    async def protect(self, serving: TableSet) -> None:
+        try:
+            await self._sets.protect(serving)
+        except Exception as error:
+            if not is_locked(error):
+                raise
+            self._warn("cannot protect its views yet", error)
 
     async def drop_obsolete(self, serving: TableSet, sets: list[TableSet]) -> None:
         """Drops the sets that were replaced, and those of lower versions that never served."""

@@ -220,6 +220,7 @@ class Runner:
             self._beat_at = monotonic() + self._beat_seconds
             sets = await self._sets.beat(self._set)
             if self._set.state == SERVING:
+                await self._replacement.protect(self._set)
                 await self._replacement.drop_obsolete(self._set, sets)
                 self._replacement.warn_of_abandoned(self._set, sets)
 

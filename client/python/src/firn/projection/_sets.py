@@ -14,7 +14,7 @@ from ._definition import Projection, Tables
 from ._errors import Moved, ProjectionError, SupersededError
 from ._page import Page, Stamp
 from ._transaction import Begin, Transaction
-from ._views import mark_policies, obey_policies, show
+from ._views import obey_policies, restrict_tables, show
 
 BUILDING, SERVING, RETIRED, IN_PLACE = "building", "serving", "retired", "in-place"
 NO_HISTORY = str(UUID(int=0))
@@ -140,7 +140,7 @@ class Sets:
                         f" {remedy or 'create it there or in a migration, in the current schema'}"
                     )
             if state != IN_PLACE:
-                await mark_policies(tx, new.tables, number)
+                await restrict_tables(tx, new.tables, number, switches=False)
             if state == SERVING:
                 await show(tx, [], new.tables, number)
         return new
@@ -195,9 +195,12 @@ class Sets:
         """Shows that the run is alive. Returns all sets."""
         async with self.transaction() as tx:
             await _change(tx, sql.BEAT_SET, self._name, one.number, self.run)
-            if one.state == SERVING:  # row-level security can be enabled at any time
-                await obey_policies(tx, one.tables, one.number, switches=False)
             return await self._select(tx)
+
+    async def protect(self, one: TableSet) -> None:
+        """Makes the views obey row-level security, which can be enabled at any time."""
+        async with self.transaction() as tx:
+            await obey_policies(tx, one.tables, one.number, switches=False)
 
     async def stamp(self, one: TableSet) -> Stamp | None:
         async with self._begin() as tx:
@@ -222,6 +225,7 @@ class Sets:
                 return False
             await _change(tx, sql.SERVE_SET, self._name, one.number, self.run, one.position)
             former = [table for other in sets if other.state == RETIRED for table in other.tables]
+            await restrict_tables(tx, one.tables, one.number, switches=True)
             await show(tx, former, one.tables, one.number)
         return True
 

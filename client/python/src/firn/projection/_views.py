@@ -23,8 +23,14 @@ async def show(tx: Transaction[Any], former: Sequence[str], tables: Sequence[str
     await obey_policies(tx, tables, number, switches=True)
 
 
-async def mark_policies(tx: Transaction[Any], tables: Sequence[str], number: int) -> None:
-    await _run(tx, sql.MARK_POLICIES, tables, number)
+async def restrict_tables(
+    tx: Transaction[Any], tables: Sequence[str], number: int, *, switches: bool
+) -> None:
+    await _run(tx, sql.RESTRICT_TABLES.replace("{switches}", str(switches)), tables, number)
+
+
+async def check_policies(tx: Transaction[Any], names: Sequence[str]) -> None:
+    await _run(tx, sql.CHECK_POLICIES, names, 0)
 
 
 async def obey_policies(tx: Transaction[Any], tables: Sequence[str], number: int, *, switches: bool) -> None:
