@@ -102,11 +102,12 @@ BEGIN
     EXECUTE format('CREATE VIEW firn_plain_view AS SELECT %s FROM %s', (
       SELECT string_agg(format('%I AS %I', t.attname, CASE WHEN is_later THEN coalesce(w.attname, t.attname)
         ELSE t.attname END), ', ' ORDER BY n)
-      FROM (SELECT *, xmin, row_number() OVER (ORDER BY attnum) n FROM pg_attribute
+      FROM (SELECT *, xmin, cmin, row_number() OVER (ORDER BY attnum) n FROM pg_attribute
         WHERE attrelid = old.oid AND attnum > 0 AND NOT attisdropped) t
       LEFT JOIN pg_attribute w ON w.attrelid = v.oid AND w.attnum = n
       JOIN pg_rewrite r ON ev_class = v.oid AND rulename = '_RETURN',
-        coalesce(age(t.xmin) < age(coalesce(w.xmin, r.xmin))) is_later
+        LATERAL (SELECT (-age(t.xmin), t.cmin::text::bigint)
+          > (-age(coalesce(w.xmin, r.xmin)), coalesce(w.cmin, r.cmin)::text::bigint)) l (is_later)
       WHERE n <= v.relnatts OR NOT is_later OR t.attacl IS NOT NULL
         OR t.attnum <= substring(obj_description(old.oid, 'pg_class') FROM 'firn-setup:(\d+)')::integer),
       old.oid::regclass);

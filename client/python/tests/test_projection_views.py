@@ -253,8 +253,8 @@ def test_a_dropped_policy_stays_dropped(invoices: Invoices, is_recorded: bool) -
 @pytest.mark.parametrize("comment", ["", "COMMENT ON TABLE {t} IS NULL"])
 def test_an_altered_table_is_no_redefined_view(invoices: Invoices, change: str, comment: str) -> None:
     invoices.deploy()
-    invoices.do("CREATE OR REPLACE VIEW invoices AS SELECT * FROM {t} WHERE tenant = current_user", comment)
-    invoices.do("GRANT SELECT ON invoices TO {r}", "ALTER TABLE {t} " + change)
+    filtered = "CREATE OR REPLACE VIEW invoices AS SELECT * FROM {t} WHERE tenant = current_user"
+    invoices.do(f"{filtered}; ALTER TABLE {{t}} {change}", "GRANT SELECT ON invoices TO {r}", comment)
     invoices.deploy(columns="tenant TEXT, m INTEGER, note TEXT")
     assert invoices.visible() == 1
 
@@ -267,7 +267,10 @@ def test_a_view_that_hides_or_renames_a_column_stops_the_switch(invoices: Invoic
     invoices.do("ALTER TABLE {t} ALTER n SET STATISTICS 5")
     assert "was redefined" in invoices.refusal()
     invoices.do("DROP VIEW invoices; CREATE VIEW invoices AS SELECT * FROM {t}")
+    invoices.do("ALTER TABLE {t} ADD note TEXT")
     invoices.deploy()
+    invoices.do("ALTER TABLE {t} ADD note TEXT; CREATE OR REPLACE VIEW invoices AS SELECT tenant, n FROM {t}")
+    assert "was redefined" in invoices.refusal()
 
 
 def test_a_long_reader_is_reported_and_stalls_nobody(
