@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"maps"
 	"os"
 	"slices"
 	"time"
@@ -30,7 +29,6 @@ type erasureList struct {
 	until     time.Time // the latest of any history
 	erasures  []firn.Erasure
 	histories []historyErasures // in the order of their first backups
-	merged    []string          // the files in addedDir that it includes
 }
 
 // historyErasures says which erasures a history has made.
@@ -115,25 +113,8 @@ func (l *erasureList) origin(index int, restored firn.ID) (origin firn.ID) {
 	return origin
 }
 
-// erasureList returns the list, with the erasures that were added since.
 func (p *Place) erasureList() (list erasureList, _ error) {
-	added, err := p.addedErasures() // first, because a backup may move them to the list
-	if err != nil {
-		return list, err
-	}
-	if list, err = p.readErasures(p.path(erasuresFile)); err != nil {
-		return list, err
-	}
-	list.merged = slices.Sorted(maps.Keys(added))
-	for _, path := range list.merged {
-		for _, h := range added[path].histories {
-			list.add(&Manifest{History: h.History}, added[path].erasures, false)
-		}
-	}
-	return list, nil
-}
-
-func (p *Place) readErasures(path string) (list erasureList, _ error) {
+	path := p.path(erasuresFile)
 	text, err := p.read(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return list, nil
@@ -193,8 +174,31 @@ func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures [
 		}
 	}
 	list.add(m, erasures, len(unproved) > 0)
+	return p.writeErasures(&list)
+}
+
+// AddErasures records erasures that a history has made since its last backup. The error is an
+// ErrUnavailable if another process is using the place.
+func (p *Place) AddErasures(history firn.ID, erasures []firn.Erasure) error {
+	lock, err := p.lock()
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	list, err := p.erasureList()
+	if err != nil {
+		return err
+	}
+	list.add(&Manifest{History: history}, erasures, false)
+	return p.writeErasures(&list)
+}
+
+func (p *Place) writeErasures(list *erasureList) error {
 	text, err := list.text()
 	if err != nil {
+		return err
+	}
+	if err := p.fs.MkdirAll(p.path(unfinishedDir), 0o700); err != nil {
 		return err
 	}
 	draft := p.path(unfinishedDir, erasuresFile)
@@ -204,13 +208,5 @@ func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures [
 	if err := p.fs.Rename(draft, p.path(erasuresFile)); err != nil {
 		return err
 	}
-	if err := diskfs.SyncDir(p.fs, p.dir); err != nil {
-		return err
-	}
-	for _, path := range list.merged {
-		if err := p.fs.Remove(path); err != nil {
-			return err
-		}
-	}
-	return nil
+	return diskfs.SyncDir(p.fs, p.dir)
 }

@@ -36,7 +36,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 		return wire.ClusterStatus{}, err
 	}
 	s := r.raft.Status()
-	out := wire.ClusterStatus{Leader: s.Leader, Term: s.Term, Version: r.engine.ClusterVersion()}
+	out := wire.ClusterStatus{Leader: s.Leader, Term: s.Term, Version: r.engine.ClusterVersion(), CopiedAt: h.dir.copiedAt}
 	known := h.identity()
 	out.Cluster, out.History = known.Cluster, known.History
 	access, err := h.service.Callers.Asked()

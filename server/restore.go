@@ -65,8 +65,9 @@ type RestoreOptions struct {
 
 	// LaterAccess has the last versions of the users and roles in each later history. What these have
 	// lost since the restored point is revoked again, except for SkipRevocations; see [RevocationKey].
-	LaterAccess     [][]engine.Definition
+	LaterAccess     []LaterAccess
 	SkipRevocations []string
+	AddLaterAdmins  bool // also to a store that has users
 
 	// Copy makes a store that runs beside its parent. It is another cluster, which the parent's
 	// directories and prefixes of backups refuse. Its groups and schedules are paused, and

@@ -57,7 +57,7 @@ func PreviewRestore(ctx context.Context, fs vfs.FS, dir string, o RestoreOptions
 		return RestorePreview{PointErr: err}, nil
 	}
 	if err == nil {
-		found.Revocations, err = planRevocations(e, found.Position, found.Time, &o)
+		found.Revocations, err = planRevocations(e, found.Position, &o)
 	}
 	if err != nil || len(o.SkipErasures)+len(o.LostErasures)+len(o.UncheckedErasures) == 0 {
 		return found, err

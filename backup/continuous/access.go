@@ -3,9 +3,9 @@ package continuous
 import (
 	"cmp"
 	"context"
-	"errors"
-	"math"
+	"path"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -15,120 +15,105 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// LaterAccess returns the users and roles at the end of each of the cluster's histories that has
-// events after a point of this one. Each of lost says why some of their changes may be unknown.
-func (s *Store) LaterAccess(ctx context.Context, after Point) (all [][]engine.Definition, lost []error, _ error) {
+// Tail is a history's newest base, and the log after it.
+type Tail struct {
+	History    firn.ID
+	Index      uint64    // of the last entry
+	Active     time.Time // when its cluster last uploaded, or left a sign of life
+	Successors []firn.ID // the history that has claimed the bucket from it, the next that did, and so on
+
+	store *Store
+	base  Base
+	log   []logObject
+}
+
+// Tails lists those of the cluster's histories that have a base.
+func (s *Store) Tails(ctx context.Context) (all []*Tail, _ error) {
 	for _, h := range append([]History{s.History}, s.relatives()...) {
-		isLater := func(end Point) bool { return !end.Time.Before(after.Time) }
-		if h.ID == s.ID {
-			isLater = func(end Point) bool { return end.Position > after.Position }
-		}
-		r := &accessReader{store: &Store{History: h, bucket: s.bucket}}
-		if err := r.read(ctx, isLater); err != nil {
-			return nil, nil, err
-		}
-		if r.access != nil {
-			all = append(all, r.access.Latest)
-		}
-		if r.lost != nil {
-			lost = append(lost, r.lost)
-		}
-	}
-	return all, lost, nil
-}
-
-// accessReader reads the users and roles of a history's newest intact base, and follows them through
-// whatever can be read of the log after it.
-type accessReader struct {
-	store  *Store
-	access *engine.Access // nil: no base was read
-	lost   error
-}
-
-// tolerate keeps the error of an object that cannot be read, and returns any other.
-func (r *accessReader) tolerate(err error) error {
-	if !isUnreadable(err) && !errors.Is(err, firn.ErrInvalid) { // it needs another key
-		return err
-	}
-	r.lost = cmp.Or(r.lost, err)
-	return nil
-}
-
-func (r *accessReader) read(ctx context.Context, isLater func(end Point) bool) error {
-	bases, err := r.store.Bases(ctx)
-	if err != nil || len(bases) == 0 {
-		return err
-	}
-	newest := bases[len(bases)-1]
-	for _, b := range slices.Backward(bases) {
-		log, end, err := r.listLog(ctx, b.Index)
+		t := &Tail{History: h.ID, store: &Store{History: h, bucket: s.bucket}}
+		bases, err := t.store.Bases(ctx)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		m, err := r.store.Manifest(ctx, b)
-		switch {
-		case err != nil: // its name tells the time, but not the position
-			end = Point{math.MaxUint64, later(end.Time, b.Taken.Add(time.Second))}
-		case end.Position < m.Position:
-			end = Point{m.Position, m.Time}
-		}
-		if b == newest && !isLater(end) {
-			return nil
-		}
-		if err == nil {
-			r.access, err = backup.ReadAccess(ctx, r.store, m)
-		}
-		if err == nil {
-			if len(log) > 0 && log[len(log)-1].last >= newest.Index {
-				r.lost = nil // the log has what the later bases have
-			}
-			return r.follow(ctx, b.Index, log)
-		}
-		if err := r.tolerate(err); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *accessReader) listLog(ctx context.Context, index uint64) (log []logObject, end Point, _ error) {
-	for o, err := range r.store.logAfter(ctx, index) {
-		if err != nil {
-			return nil, end, err
-		}
-		if log = append(log, o); o.marked {
-			end = Point{o.position, record.Time(o.micros)}
-		}
-	}
-	return log, end, nil
-}
-
-func (r *accessReader) follow(ctx context.Context, reached uint64, log []logObject) error {
-	slices.SortStableFunc(log, func(a, b logObject) int { return cmp.Compare(a.first, b.first) }) // those of two leaders overlap
-	hasGap := false
-	for f := range (&Plan{store: r.store, log: log}).fetchLog(ctx) {
-		if f.err != nil {
-			if err := r.tolerate(f.err); err != nil {
-				return err
-			}
+		if len(bases) == 0 {
 			continue
 		}
+		if err := t.list(ctx, bases[len(bases)-1]); err != nil {
+			return nil, err
+		}
+		if t.Successors, err = t.store.successors(ctx); err != nil {
+			return nil, err
+		}
+		all = append(all, t)
+	}
+	return all, nil
+}
+
+func (t *Tail) list(ctx context.Context, base Base) error {
+	t.base, t.Index = base, base.Index
+	named, modified := base.Taken, base.Taken
+	for o, err := range t.store.logAfter(ctx, base.Index) {
+		if err != nil {
+			return err
+		}
+		t.log, t.Index = append(t.log, o), o.last
+		named, modified = later(named, record.Time(o.micros)), later(modified, o.modified)
+	}
+	for o, err := range t.store.bucket.List(ctx, t.History.String()+aliveDir, "") {
+		if err != nil {
+			return err
+		}
+		nanos, _ := strconv.ParseInt(path.Base(o.Name), 10, 64) // another object proves nothing
+		named, modified = later(named, time.Unix(0, nanos)), later(modified, o.Modified)
+	}
+	// The names have only some of the times, and in a copy of a bucket all objects are new.
+	t.Active = slices.MinFunc([]time.Time{modified, named.Add(aliveEvery)}, time.Time.Compare)
+	return nil
+}
+
+// ReadAccess returns the users and roles at the end. If the log is corrupt, it returns the error with
+// those up to there.
+func (t *Tail) ReadAccess(ctx context.Context) (*engine.Access, error) {
+	m, err := t.store.Manifest(ctx, t.base)
+	if err != nil {
+		return nil, err
+	}
+	access, err := backup.ReadAccess(ctx, t.store, m)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(t.log, func(a, b logObject) int { return cmp.Compare(a.first, b.first) }) // those of two leaders overlap
+	reached := t.base.Index
+	for f := range (&Plan{store: t.store, log: t.log}).fetchLog(ctx) {
+		if f.err != nil {
+			return access, f.err
+		}
 		if f.first > reached+1 {
-			hasGap = true
-			gap := firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", r.store.ID, reached+1, f.first-1)
-			r.lost = cmp.Or[error](r.lost, gap)
+			return access, firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", t.History, reached+1, f.first-1)
 		}
 		for _, e := range f.entries {
 			if e.Index <= reached || len(e.Data) == 0 {
 				continue
 			}
-			if entry, err := command.ParseEntry(e.Data); err == nil {
-				r.access.Follow(entry, hasGap)
-			} else if r.lost == nil {
-				r.lost = r.store.errDamaged(r.store.logName(f.logObject), "%v", err)
+			entry, err := command.ParseEntry(e.Data)
+			if err != nil {
+				return access, t.store.errDamaged(t.store.logName(f.logObject), "%v", err)
 			}
+			access.Follow(entry)
 		}
 		reached = max(reached, f.last)
 	}
-	return ctx.Err()
+	return access, ctx.Err()
+}
+
+// successors follows the markers of claims, which outlast the removal of a history.
+func (s *Store) successors(ctx context.Context) (all []firn.ID, _ error) {
+	for {
+		w, err := s.writers(ctx)
+		next := w.replacement().By
+		if err != nil || next.IsZero() || slices.Contains(all, next) {
+			return all, err
+		}
+		all, s = append(all, next), &Store{History: History{ID: next}, bucket: s.bucket}
+	}
 }

@@ -77,6 +77,14 @@ func (p *Plan) lastPosition() firn.Position {
 	return p.To.Position
 }
 
+// Index returns the last entry of the base and the log.
+func (p *Plan) Index() uint64 {
+	if len(p.log) == 0 {
+		return p.Base.Index
+	}
+	return p.log[len(p.log)-1].last
+}
+
 // IsSingle reports whether the history has only single backups, so that no cluster is known to have
 // this bucket.
 func (p *Plan) IsSingle() bool { return p.isSingle }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,7 +20,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/contexts"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/diskfs"
-	"github.com/firndb/firn/server/wire"
 )
 
 // rememberedBackups is where this user has backed up a cluster. The nodes do not know that, so it is a
@@ -31,9 +31,9 @@ type rememberedBackups struct {
 	Cluster  firn.ID `json:"cluster"`
 	History  firn.ID `json:"history"`
 
-	// Addresses are those of the nodes. They tell the cluster from a drill, or a copy of its disks,
-	// which has the same id.
-	Addresses []string `json:"addresses"`
+	// CopiedAt is the latest known start of a node on a copied or moved disk, which has the ids of its
+	// original. One that has started later may not be production.
+	CopiedAt time.Time `json:"copied_at,omitzero"`
 }
 
 // locationsDir returns "" if the user has no settings.
@@ -44,9 +44,9 @@ func (c *console) locationsDir() string {
 	return ""
 }
 
-// locationFile names the files about a cluster's location, without an extension.
-func locationFile(cluster firn.ID, location string) string {
-	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, cluster, absolute(location))))
+// locationFile names the files about a cluster's or a history's location, without an extension.
+func locationFile(owner firn.ID, location string) string {
+	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, owner, absolute(location))))
 }
 
 // absolute returns a URL as it is.
@@ -55,13 +55,6 @@ func absolute(location string) string {
 		return path
 	}
 	return location
-}
-
-func nodeAddresses(status *wire.ClusterStatus) (all []string) {
-	for _, n := range status.Nodes {
-		all = append(all, n.Address)
-	}
-	return all
 }
 
 // rememberBackups does what it can: the backup is complete, and a job's home may be read-only.
@@ -77,9 +70,9 @@ func (s *session) rememberBackups(place backupLocation, access bucket.Options, m
 	if err != nil || os.MkdirAll(dir, 0o700) != nil {
 		return
 	}
-	r.Addresses = nodeAddresses(&status)
-	text, _ := json.Marshal(r) // strings cannot fail
-	_ = diskfs.Replace(diskfs.Private, dir, locationFile(m.Cluster, r.Location)+".json", text)
+	r.CopiedAt = slices.MaxFunc([]time.Time{m.CopiedAt, status.CopiedAt}, time.Time.Compare)
+	text, _ := json.Marshal(r) // strings and a time cannot fail
+	_ = diskfs.Replace(diskfs.Private, dir, locationFile(m.History, r.Location)+".json", text)
 }
 
 // allRememberedBackups returns the locations of all clusters, by the paths of their files.

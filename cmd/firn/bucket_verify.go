@@ -90,7 +90,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	options := restore.Options{To: filepath.Join(dir, "store"), At: at, Layers: restore.OpenLayers, SkipErasures: o.skipErasures, IgnoreLostRevocations: true}
+	options := restore.Options{To: filepath.Join(dir, "store"), At: at, Layers: restore.OpenLayers, SkipErasures: o.skipErasures, SkipAllRevocations: true}
 	if o.archive {
 		options.Layers = restore.ReadLayers
 	}

@@ -27,16 +27,22 @@ func (s *session) recordInBackups(made []firn.Erasure) error {
 	if err != nil {
 		return fmt.Errorf("the erasure is made, but not recorded beside the backups; run the command again: %w", err)
 	}
-	var failures []error
-	for _, path := range slices.Sorted(maps.Keys(remembered)) {
-		r := remembered[path]
-		if r.Cluster != status.Cluster {
-			continue
+	isOwn := func(r rememberedBackups) bool {
+		return r.History == status.History && !status.CopiedAt.After(r.CopiedAt)
+	}
+	byLocation := map[string]rememberedBackups{}
+	for _, r := range remembered {
+		if r.Cluster == status.Cluster && !isOwn(byLocation[r.Location]) {
+			byLocation[r.Location] = r
 		}
+	}
+	var failures []error
+	for _, location := range slices.Sorted(maps.Keys(byLocation)) {
+		r := byLocation[location]
 		backUp := "firn backup create " + (&bucketHistory{Options: r.access()}).arguments(r.Location)
-		if !slices.ContainsFunc(nodeAddresses(&status), func(a string) bool { return slices.Contains(r.Addresses, a) }) {
-			fmt.Fprintf(s.err, "warning: the erasure is not recorded in %s, whose backups came from other addresses. Unless this cluster is a drill or a copy, run: %s\n", r.Location, backUp)
-		} else if err := r.addErasures(s, status.History, made); err != nil {
+		if !isOwn(r) {
+			fmt.Fprintf(s.err, "warning: the erasure is not recorded in %s, because this cluster was restored, recovered or copied, and has no backup there yet. If it is production, and not a drill, run: %s\n", r.Location, backUp)
+		} else if err := r.addErasures(s, made); err != nil {
 			failures = append(failures, firn.Errorf(firn.ErrUnavailable, "the erasure is made, but a restore from %s would undo it, because it cannot be recorded there (%v). "+
 				"Repeat the erasure once that works, or run %s. If those backups are gone, run: firn backup forget %s", r.Location, err, backUp, shell.Quote(r.Location)))
 		} else {
@@ -51,7 +57,7 @@ func (r *rememberedBackups) access() bucket.Options {
 }
 
 // addErasures creates no location: an empty one may be a share that is not mounted.
-func (r *rememberedBackups) addErasures(s *session, history firn.ID, made []firn.Erasure) error {
+func (r *rememberedBackups) addErasures(s *session, made []firn.Erasure) error {
 	if slices.ContainsFunc(made, func(e firn.Erasure) bool { return e.Stream == "" && len(e.Rules) == 0 }) {
 		return errors.New("this user may not read the erasure's rules")
 	}
@@ -65,7 +71,7 @@ func (r *rememberedBackups) addErasures(s *session, history firn.ID, made []firn
 		if err := place.CheckCluster(r.Cluster); err != nil {
 			return err
 		}
-		return place.AddErasures(history, made)
+		return place.AddErasures(r.History, made)
 	}
 	b, err := s.openBucket(r.access())
 	if err != nil {
@@ -75,5 +81,5 @@ func (r *rememberedBackups) addErasures(s *session, history firn.ID, made []firn
 	if err != nil {
 		return err
 	}
-	return store.AddErasuresOf(s.ctx, history, made)
+	return store.AddErasures(s.ctx, made)
 }

@@ -25,6 +25,7 @@ type restoreOptions struct {
 
 	skipRevocations       []string
 	ignoreLostRevocations bool
+	addLaterAdmins        bool
 
 	erasureCounts string // says how many came from each file
 	badLocation   error  // is reported once the target is marked
@@ -88,7 +89,7 @@ Erasures:
 Revocations:
   Users and roles lose what later backups in the same location show them to have lost,
   and replaced tokens stay replaced. To undo the deletion of a user, or another such
-  change, add --skip-revocation NAME.
+  change, add --skip-revocation NAME. To ignore a drill, add --skip-revocation history:ID.
 
 After the restore:
   Start the restored store as a single-node cluster, then let the other nodes join it:
@@ -136,7 +137,8 @@ func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
 	f.StringVar(&o.at, "at", "", "restore the store as of a position (120), a timestamp (2026-03-01T14:32:07Z) or a time ago (2h)")
 	f.StringArrayVar(&o.erasureFiles, "erasures", nil, "file with additional erasures to reapply, written by firn erase list -o json, or - for standard input; may be repeated")
 	addSkipErasureFlag(f, &o.skipErasures)
-	f.StringArrayVar(&o.skipRevocations, "skip-revocation", nil, "user, or role:NAME, to leave as it was at the restored point; may be repeated")
+	f.StringArrayVar(&o.skipRevocations, "skip-revocation", nil, "user or role:NAME to leave as it was at the restored point, or history:ID to ignore; may be repeated")
+	f.BoolVar(&o.addLaterAdmins, "add-later-admins", false, "also restore the admins that were created after the restored point")
 	f.BoolVar(&o.ignoreLostRevocations, "ignore-lost-revocations", false, "restore even if a later backup, which may revoke a user's access, cannot be read")
 	o.from.addHistoryFlag(f)
 	return f
@@ -148,7 +150,7 @@ func (o *restoreOptions) plan(s *session, name string) (_ *restore.Plan, err err
 		return nil, o.badLocation
 	}
 	options := restore.Options{To: o.to, Backup: o.name, Copy: o.copy, SkipErasures: o.skipErasures, DryRun: o.dryRun}
-	options.SkipRevocations, options.IgnoreLostRevocations = o.skipRevocations, o.ignoreLostRevocations
+	options.SkipRevocations, options.IgnoreLostRevocations, options.AddLaterAdmins = o.skipRevocations, o.ignoreLostRevocations, o.addLaterAdmins
 	if o.unarchive {
 		options.Layers = restore.CopyLayers
 	}

@@ -21,10 +21,13 @@ func (s *session) noteRevocations(list []server.Revocation) []output.Field {
 		if r.Skipped {
 			text = "skipped"
 		}
-		lines = append(lines, server.RevocationKey(r.Class, r.Name)+"  "+text)
 		effects, _ := json.Marshal(append([]string{}, r.Effects...)) // strings cannot fail
-		objects = append(objects, output.ObjectLine([]output.Field{output.Text(r.Class.String(), r.Name), output.JSON("effects", effects), output.Bool("skipped", r.Skipped)}))
+		fields := []output.Field{output.Text(r.Class.String(), r.Name), output.JSON("effects", effects), output.Bool("skipped", r.Skipped)}
+		if !r.From.IsZero() {
+			text, fields = fmt.Sprint(text, ", from the history ", r.From), append(fields, output.Text("history", r.From.String()))
+		}
+		lines, objects = append(lines, server.RevocationKey(r.Class, r.Name)+"  "+text), append(objects, output.ObjectLine(fields))
 	}
-	fmt.Fprintf(s.err, "the restore repeats these later revocations; to skip one, restore with --skip-revocation NAME:\n  %s\n", strings.Join(lines[1:], "\n  "))
+	fmt.Fprintf(s.err, "the restore repeats these later revocations; to skip one, restore with --skip-revocation NAME (or history:ID, for all of a drill's):\n  %s\n", strings.Join(lines[1:], "\n  "))
 	return []output.Field{output.Lines("revocations", lines, jsonline.List(objects))}
 }

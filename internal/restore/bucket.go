@@ -60,11 +60,7 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 	if err := p.chooseErasures(kept, until); err != nil {
 		return err
 	}
-	later, lost, err := store.LaterAccess(ctx, p.earliestEnd())
-	if err != nil {
-		return err
-	}
-	return p.chooseRevocations(ctx, later, lost)
+	return p.chooseRevocationsInBucket(ctx, store)
 }
 
 // checkLogEnd reports a log that has lost its last objects. What is left can still be restored.

@@ -73,11 +73,7 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 	if err := p.chooseErasures(kept, until); err != nil {
 		return err
 	}
-	later, lost, err := p.laterAccessInDirectory(ctx, list)
-	if err != nil {
-		return err
-	}
-	return p.chooseRevocations(ctx, later, lost)
+	return p.chooseRevocationsInDirectory(ctx, list)
 }
 
 // checkGroups reads the groups of the older backup, whose files Run does not check.

@@ -8,7 +8,6 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
-	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/restore/target"
 	"github.com/firndb/firn/server"
 )
@@ -31,8 +30,10 @@ type Options struct {
 	Erasures     []firn.Erasure // in addition to those beside the backups
 	SkipErasures []string       // ids, streams or subjects
 
-	SkipRevocations       []string // NAME of a user, or role:NAME
-	IgnoreLostRevocations bool     // continue if a later backup cannot be read
+	SkipRevocations       []string // NAME of a user, role:NAME or history:ID
+	SkipAllRevocations    bool     // for a store that nobody will serve
+	AddLaterAdmins        bool
+	IgnoreLostRevocations bool // continue if a later backup cannot be read
 
 	// DryRun finds Plan.End even if that takes a replay of the log, which Run would repeat.
 	DryRun bool
@@ -76,7 +77,7 @@ type Plan struct {
 	place   *backup.Place // nil for a bucket
 	bucket  bucket.Bucket
 
-	laterAccess [][]engine.Definition
+	laterAccess []server.LaterAccess
 }
 
 // NewPlan chooses the backup, the log and the erasures, and refuses what cannot work.

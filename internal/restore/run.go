@@ -63,7 +63,7 @@ func (p *Plan) keepLayers(ctx context.Context, history firn.ID, objects []server
 // storeOptions translates the plan for package server.
 func (p *Plan) storeOptions(ctx context.Context) server.RestoreOptions {
 	o := server.RestoreOptions{Dir: p.options.To, At: p.At, Copy: p.options.Copy, Progress: p.progress("verify")}
-	o.LaterAccess, o.SkipRevocations = p.laterAccess, p.options.SkipRevocations
+	o.LaterAccess, o.SkipRevocations, o.AddLaterAdmins = p.laterAccess, p.options.SkipRevocations, p.options.AddLaterAdmins
 	p.addErasures(&o)
 	if p.Log != nil {
 		o.BucketURL, o.Archive = p.bucket.String(), p.Log.Archive()

@@ -236,6 +236,7 @@ func samples() []sample {
 			{ID: "n2", Role: "learner", Up: true, Copied: 700, CopyBytes: 1000}, {ID: "n3", Role: "learner", CopyBytes: 1000, CopyGivenUp: "the disk of n1 is full"},
 		}}},
 		{"status-is-scrubbed", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Nodes: []wire.NodeStatus{{ID: "n1", Role: "voter", LastScrub: someTime}}}},
+		{"status-is-copied", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Version: 7, CopiedAt: time.UnixMicro(1772375527000000).UTC()}},
 		{"status-is-held", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Version: 7, Nodes: []wire.NodeStatus{{ID: "n1", Role: "voter", HoldVersion: 7}}}},
 		{"status-is-moved", 20, &wire.ClusterStatus{Leader: "n1", Term: 7, Nodes: []wire.NodeStatus{{ID: "n3", Role: "voter", Peer: "10.0.0.9:7410", MovedFrom: "10.0.0.3:7410"}}}},
 		{"dismiss", 23, &wire.Dismiss{Node: "n3"}},

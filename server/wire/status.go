@@ -32,6 +32,8 @@ type ClusterStatus struct {
 	// Tasks has all background tasks of the node that answers, and then the failing ones of the
 	// other members that are up.
 	Tasks []TaskStatus
+
+	CopiedAt time.Time // when the node that answers first started on a copied data directory; zero: never
 }
 
 // NodeStatus describes one node.
@@ -86,12 +88,19 @@ func (m *ClusterStatus) fields(c *codec) {
 			list(c, &m.Tasks, 1<<15, c.taskStatus)
 			later--
 		}
+		if later > 0 {
+			c.time(&m.CopiedAt)
+			later--
+		}
 	}
 	c.end(later)
 }
 
 // optional returns how many of the optional fields are written.
 func (m *ClusterStatus) optional() int {
+	if !m.CopiedAt.IsZero() {
+		return 5
+	}
 	if len(m.Tasks) > 0 {
 		return 4
 	}

@@ -47,9 +47,9 @@ func (a *Access) slot(v *keys.Definition) int {
 	return a.indexes[key]
 }
 
-// Follow takes the changes of an entry. After a gap in the log, the versions that they expect mean
-// nothing.
-func (a *Access) Follow(entry command.Entry, isAfterGap bool) {
+// Follow takes the changes of an entry.
+func (a *Access) Follow(entry command.Entry) {
+	a.micros = max(a.micros, entry.Micros) // as in a store, time does not go back
 	for _, item := range entry.Items {
 		if searched, ok := item.(*command.Searched); ok {
 			item = searched.Item
@@ -59,10 +59,10 @@ func (a *Access) Follow(entry command.Entry, isAfterGap bool) {
 			continue
 		}
 		v := keys.Definition{
-			Class: change.Class, Name: string(change.Name), Time: record.Time(max(a.micros, entry.Micros)),
+			Class: change.Class, Name: string(change.Name), Time: record.Time(a.micros),
 			Actor: string(change.Actor), Body: bytes.Clone(change.Body),
 		}
-		if !isAfterGap && a.applier.evaluateDefine(a.applier.definitions, change.Expect, &v) != nil {
+		if a.applier.evaluateDefine(a.applier.definitions, change.Expect, &v) != nil {
 			continue
 		}
 		at := a.slot(&v)

@@ -3,8 +3,8 @@
 //
 // It compares the restored state with the last state of each later history, and keeps what both allow.
 // So a suspension that was lifted does not return, and a later grant is not made. Only two things are
-// added, since nobody could sign in otherwise: the token that replaced a revoked one, and the later
-// admins if no other is left.
+// added, and never from a history that may be a drill: the token that replaced a revoked one, and the
+// later admins of a store that would be open.
 package revocation
 
 import (
@@ -27,7 +27,19 @@ type Change struct {
 	Effects []string // such as "deleted" or "suspended"
 	Skipped bool     // Body is unchanged
 	Body    []byte   // nil: it is deleted
+	From    firn.ID  // the last other history that has contributed; zero: only the restored one has
 }
+
+// Later is the last version of each user and role in a history.
+type Later struct {
+	History  firn.ID
+	Versions []engine.Definition
+	IsOwn    bool // it is the restored history
+	Grants   bool // it is that one, or a successor that has claimed the bucket
+}
+
+// HistoryKey returns what skips all changes of a history.
+func HistoryKey(id firn.ID) string { return "history:" + id.String() }
 
 // Key returns what skips the change of a user or a role: NAME or role:NAME.
 func Key(class command.Class, name string) string {
@@ -65,42 +77,82 @@ func (s state) with(versions []engine.Definition) state {
 	return next
 }
 
-// Plan returns the changes for a store whose last event is at some time, in an order that the engine
-// accepts. histories has the last versions in each later backup. skip has keys.
-func Plan(stored []engine.Definition, point time.Time, histories [][]engine.Definition, skip []string, now time.Time) []Change {
-	lastChange := func(versions []engine.Definition) (last time.Time) {
-		for _, v := range versions {
-			last = later(last, v.Time)
-		}
-		return last
+// Plan returns the changes for a store, in an order that the engine accepts. The histories that grant
+// come first, so nothing that another revokes can return. skip has keys. The error is an ErrInvalid if
+// no admin could sign in.
+func Plan(stored []engine.Definition, histories []Later, skip []string, addAdmins bool, now time.Time) ([]Change, error) {
+	restored, s := stateOf(stored), stateOf(stored)
+	since, from := map[string]time.Time{}, map[string]firn.ID{}
+	for _, v := range stored {
+		since[Key(v.Class, v.Name)] = v.Time
 	}
-	histories = slices.SortedStableFunc(slices.Values(histories), func(a, b []engine.Definition) int { return lastChange(a).Compare(lastChange(b)) })
-	restored := stateOf(stored)
-	s := restored
-	for _, versions := range histories {
-		changed := slices.DeleteFunc(slices.Clone(versions), func(v engine.Definition) bool {
-			return v.Time.Before(point) || slices.Contains(skip, Key(v.Class, v.Name))
+	addAdmins = addAdmins || len(restored.users) == 0
+	for _, h := range histories {
+		for _, u := range h.admins(skip) {
+			if addAdmins && h.Grants && !isAdmin(s.users[u.Name]) {
+				s.users[u.Name] = u
+			}
+		}
+	}
+	for _, h := range histories {
+		changed := slices.DeleteFunc(slices.Clone(h.Versions), func(v engine.Definition) bool {
+			return v.Time.Before(since[Key(v.Class, v.Name)]) || slices.Contains(skip, Key(v.Class, v.Name))
 		})
-		if len(changed) == 0 {
-			continue
+		next := s.limitedTo(s.with(changed), &h, skip)
+		if h.locksOut(s.admins(), next.admins(), skip, now) {
+			return nil, h.errLockedOut(restored.admins(), now)
 		}
-		next := s.limitedTo(s.with(changed), skip)
-		admins := stateOf(versions).admins()
-		if len(restored.users) == 0 { // so an operator can ask for an open store
-			admins = slices.DeleteFunc(admins, func(u *security.User) bool { return slices.Contains(skip, u.Name) })
-		}
-		if next.needsAdmins(s, admins, now) {
-			for _, u := range admins {
-				next.users[u.Name] = u
+		for _, c := range next.changesFrom(s, nil) {
+			if !h.IsOwn {
+				from[Key(c.Class, c.Name)] = h.History
 			}
 		}
 		s = next
 	}
-	return s.changesFrom(restored, skip)
+	maps.DeleteFunc(s.users, func(name string, u *security.User) bool { return restored.users[name] == nil && !isAdmin(u) })
+	changes := s.changesFrom(restored, skip)
+	for i, c := range changes {
+		changes[i].From = from[Key(c.Class, c.Name)]
+	}
+	return changes, nil
+}
+
+// admins leaves out those that are skipped, so an operator can ask for an open store.
+func (h *Later) admins(skip []string) []*security.User {
+	return slices.DeleteFunc(stateOf(h.Versions).admins(), func(u *security.User) bool { return slices.Contains(skip, u.Name) })
+}
+
+// locksOut reports whether the history leaves no admin who can sign in. An admin without a token may
+// have a certificate, but counts only if production has done without tokens too.
+func (h *Later) locksOut(before, after []*security.User, skip []string, now time.Time) bool {
+	if len(after) == 0 {
+		return len(before)+len(h.admins(skip)) > 0
+	}
+	needsToken := !h.Grants || withToken(stateOf(h.Versions).admins(), now) != nil
+	return needsToken && withToken(before, now) != nil && withToken(after, now) == nil
+}
+
+func (h *Later) errLockedOut(restored []*security.User, now time.Time) error {
+	if !h.Grants || len(restored) == 0 {
+		return firn.Errorf(firn.ErrInvalid, "the later changes of users in the history %v would leave no admin who can sign in. "+
+			"If that history is production, restore it with --history. To ignore it, as for a drill, add --skip-revocation %s", h.History, HistoryKey(h.History))
+	}
+	return firn.Errorf(firn.ErrInvalid, "the later revocations would leave no admin who can sign in. To keep the admin %s as at the restored point, add --skip-revocation %[1]s. "+
+		"If you trust the admins that were created since, add --add-later-admins instead", cmp.Or(withToken(restored, now), restored[0]).Name)
+}
+
+// withToken returns the first user with a valid token, or nil.
+func withToken(users []*security.User, now time.Time) *security.User {
+	for _, u := range users {
+		if len(u.Tokens) > 0 && (u.Tokens[0].Until.IsZero() || u.Tokens[0].Until.After(now)) {
+			return u
+		}
+	}
+	return nil
 }
 
 // limitedTo returns a state without what a later one lacks.
-func (s state) limitedTo(last state, skip []string) state {
+func (s state) limitedTo(last state, h *Later, skip []string) state {
 	next := stateOf(nil)
 	for name, rules := range s.roles {
 		isHeld := func(user string) bool { return s.users[user] != nil && slices.Contains(s.users[user].Roles, name) }
@@ -115,7 +167,9 @@ func (s state) limitedTo(last state, skip []string) state {
 		case slices.Contains(skip, name):
 			next.users[name] = u
 		case now != nil && !now.NameFreed.After(u.NameFreed): // or it is another user of that name
-			limited := limitSignIn(*u, now)
+			limited := *u
+			limited.Suspended, limited.Until = u.Suspended || now.Suspended, earlierEnd(u.Until, now.Until)
+			limited.Tokens = h.limitTokens(u.Tokens, now.Tokens)
 			limitRights(&limited, now, s.roles, last.roles, next.roles)
 			next.users[name] = &limited
 		}
@@ -123,39 +177,36 @@ func (s state) limitedTo(last state, skip []string) state {
 	return next
 }
 
-// limitSignIn repeats a suspension, an end date and the rotation of tokens.
-func limitSignIn(u security.User, now *security.User) security.User {
-	u.Suspended, u.Until = u.Suspended || now.Suspended, earlierEnd(u.Until, now.Until)
-	isRevoked := func(old security.Token) bool {
-		return !slices.ContainsFunc(now.Tokens, func(t security.Token) bool {
-			return t.Hash == old.Hash && earlierEnd(old.Until, t.Until).Equal(old.Until)
-		})
+// limitTokens repeats a rotation. Both lists begin with their newest token. Another history lacks the
+// tokens that were made since it branched off, and still has those that they replaced.
+func (h *Later) limitTokens(old, now []security.Token) (kept []security.Token) {
+	find := func(list []security.Token, t security.Token) int {
+		return slices.IndexFunc(list, func(other security.Token) bool { return other.Hash == t.Hash })
 	}
-	if slices.ContainsFunc(u.Tokens, isRevoked) {
-		u.Tokens = now.Tokens
+	for _, t := range old {
+		if i := find(now, t); i >= 0 {
+			t.Until = earlierEnd(t.Until, now[i].Until)
+			kept = append(kept, t)
+		} else if !h.IsOwn && len(now) > 0 && t.Made.After(now[0].Made) {
+			kept = append(kept, t)
+		}
 	}
-	return u
+	if !h.Grants || slices.Equal(kept, old) {
+		return kept
+	}
+	replacements := slices.DeleteFunc(slices.Clone(now), func(t security.Token) bool {
+		return find(old, t) >= 0 || !h.IsOwn && t.Made.Before(old[0].Made)
+	})
+	return append(replacements, kept...)
 }
 
 // admins returns the admins who are neither suspended nor expire.
 func (s state) admins() []*security.User {
-	return slices.DeleteFunc(slices.Collect(maps.Values(s.users)), func(u *security.User) bool { return !isAdmin(u) })
+	all := slices.SortedFunc(maps.Values(s.users), func(a, b *security.User) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.DeleteFunc(all, func(u *security.User) bool { return !isAdmin(u) })
 }
 
 func isAdmin(u *security.User) bool { return u != nil && u.Role == firn.RoleAdmin && !u.Extended() }
-
-// needsAdmins reports whether the store would be open, or has lost the admins who can sign in. An
-// admin without a token counts only if the later ones have none either.
-func (s state) needsAdmins(before state, later []*security.User, now time.Time) bool {
-	hasToken := func(u *security.User) bool {
-		return len(u.Tokens) > 0 && (u.Tokens[0].Until.IsZero() || u.Tokens[0].Until.After(now))
-	}
-	left := s.admins()
-	if len(left) == 0 {
-		return true
-	}
-	return len(left) < len(before.admins()) && !slices.ContainsFunc(left, hasToken) && slices.ContainsFunc(later, hasToken)
-}
 
 func (s state) changesFrom(restored state, skip []string) (all []Change) {
 	add := func(c Change, old []byte) {
@@ -195,7 +246,7 @@ func (s state) changesFrom(restored state, skip []string) (all []Change) {
 	return all
 }
 
-const madeAdmin = "admin as in the later backups, because no other could sign in"
+const madeAdmin = "admin as in the later backups"
 
 func effects(old, u *security.User) (all []string) {
 	if isAdmin(u) && (!isAdmin(old) || !u.NameFreed.Equal(old.NameFreed)) {
@@ -210,20 +261,15 @@ func effects(old, u *security.User) (all []string) {
 	if !u.Until.Equal(old.Until) {
 		all = append(all, "expires "+u.Until.Format(time.RFC3339))
 	}
-	if !slices.Equal(u.Tokens, old.Tokens) {
+	if len(u.Tokens) > 0 && len(old.Tokens) > 0 && u.Tokens[0].Made.After(old.Tokens[0].Made) {
 		all = append(all, "token replaced")
+	} else if !slices.Equal(u.Tokens, old.Tokens) {
+		all = append(all, "token revoked")
 	}
 	if !bytes.Equal(rights(u), rights(old)) {
 		all = append(all, "permissions narrowed")
 	}
 	return all
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 // earlierEnd takes the zero time for never.

@@ -56,11 +56,18 @@ func TestAUserKeepsWhatBothStatesAllow(t *testing.T) {
 	for seed := range uint64(3000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		old, now := randomAccess(r, point), randomAccess(r, point.Add(time.Hour))
-		if changes := Plan(old, point, [][]engine.Definition{old}, nil, point); len(changes) > 0 {
+		plan := func(versions []engine.Definition) []Change {
+			changes, err := Plan(old, []Later{{Versions: versions, Grants: seed%2 == 0}}, nil, false, point)
+			if err != nil {
+				t.Fatalf("seed %d: %v", seed, err)
+			}
+			return changes
+		}
+		if changes := plan(old); len(changes) > 0 {
 			t.Fatalf("seed %d: equal states give %+v", seed, changes)
 		}
 		restored := slices.Clone(old)
-		for _, c := range Plan(old, point, [][]engine.Definition{now}, nil, point) {
+		for _, c := range plan(now) {
 			restored = append(restored, engine.Definition{Class: c.Class, Name: c.Name, Body: c.Body})
 		}
 		ann := func(versions []engine.Definition) *security.Account {
