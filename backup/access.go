@@ -4,11 +4,23 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 )
+
+// HistoryEnd is the last state of a history in a location.
+type HistoryEnd struct {
+	History    firn.ID
+	Index      uint64    // of the last entry
+	Active     time.Time // of the last backup, upload or sign of life
+	Successors []firn.ID // the history that has claimed the bucket from it, the next that did, and so on
+
+	ReadAccess func(context.Context) (*engine.Access, error) // may return a part with the error
+}
 
 // ReadAccess returns the users and roles in a backup. It fetches only the blocks that it needs.
 func ReadAccess(ctx context.Context, s Storage, m *Manifest) (access *engine.Access, _ error) {

@@ -15,81 +15,66 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// Tail is a history's newest base, and the log after it.
-type Tail struct {
-	History    firn.ID
-	Index      uint64    // of the last entry
-	Active     time.Time // when its cluster last uploaded, or left a sign of life
-	Successors []firn.ID // the history that has claimed the bucket from it, the next that did, and so on
-
-	store *Store
-	base  Base
-	log   []logObject
-}
-
-// Tails lists those of the cluster's histories that have a base.
-func (s *Store) Tails(ctx context.Context) (all []*Tail, _ error) {
+// HistoryEnds lists the cluster's histories that have a base.
+func (s *Store) HistoryEnds(ctx context.Context) (all []backup.HistoryEnd, _ error) {
 	for _, h := range append([]History{s.History}, s.relatives()...) {
-		t := &Tail{History: h.ID, store: &Store{History: h, bucket: s.bucket}}
-		bases, err := t.store.Bases(ctx)
+		end, err := (&Store{History: h, bucket: s.bucket}).historyEnd(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if len(bases) == 0 {
-			continue
+		if end.ReadAccess != nil {
+			all = append(all, end)
 		}
-		if err := t.list(ctx, bases[len(bases)-1]); err != nil {
-			return nil, err
-		}
-		if t.Successors, err = t.store.successors(ctx); err != nil {
-			return nil, err
-		}
-		all = append(all, t)
 	}
 	return all, nil
 }
 
-func (t *Tail) list(ctx context.Context, base Base) error {
-	t.base, t.Index = base, base.Index
+func (s *Store) historyEnd(ctx context.Context) (end backup.HistoryEnd, _ error) {
+	bases, err := s.Bases(ctx)
+	if err != nil || len(bases) == 0 {
+		return end, err
+	}
+	base, log := bases[len(bases)-1], []logObject{}
+	end.History, end.Index = s.ID, base.Index
 	named, modified := base.Taken, base.Taken
-	for o, err := range t.store.logAfter(ctx, base.Index) {
+	for o, err := range s.logAfter(ctx, base.Index) {
 		if err != nil {
-			return err
+			return end, err
 		}
-		t.log, t.Index = append(t.log, o), o.last
+		log, end.Index = append(log, o), o.last
 		named, modified = later(named, record.Time(o.micros)), later(modified, o.modified)
 	}
-	for o, err := range t.store.bucket.List(ctx, t.History.String()+aliveDir, "") {
+	for o, err := range s.bucket.List(ctx, s.ID.String()+aliveDir, "") {
 		if err != nil {
-			return err
+			return end, err
 		}
 		nanos, _ := strconv.ParseInt(path.Base(o.Name), 10, 64) // another object proves nothing
 		named, modified = later(named, time.Unix(0, nanos)), later(modified, o.Modified)
 	}
 	// The names have only some of the times, and in a copy of a bucket all objects are new.
-	t.Active = slices.MinFunc([]time.Time{modified, named.Add(aliveEvery)}, time.Time.Compare)
-	return nil
+	end.Active = slices.MinFunc([]time.Time{modified, named.Add(aliveEvery)}, time.Time.Compare)
+	end.ReadAccess = func(ctx context.Context) (*engine.Access, error) { return s.readAccess(ctx, base, log) }
+	end.Successors, err = s.successors(ctx)
+	return end, err
 }
 
-// ReadAccess returns the users and roles at the end. If the log is corrupt, it returns the error with
-// those up to there.
-func (t *Tail) ReadAccess(ctx context.Context) (*engine.Access, error) {
-	m, err := t.store.Manifest(ctx, t.base)
+func (s *Store) readAccess(ctx context.Context, base Base, log []logObject) (*engine.Access, error) {
+	m, err := s.Manifest(ctx, base)
 	if err != nil {
 		return nil, err
 	}
-	access, err := backup.ReadAccess(ctx, t.store, m)
+	access, err := backup.ReadAccess(ctx, s, m)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(t.log, func(a, b logObject) int { return cmp.Compare(a.first, b.first) }) // those of two leaders overlap
-	reached := t.base.Index
-	for f := range (&Plan{store: t.store, log: t.log}).fetchLog(ctx) {
+	slices.SortStableFunc(log, func(a, b logObject) int { return cmp.Compare(a.first, b.first) }) // those of two leaders overlap
+	reached := base.Index
+	for f := range (&Plan{store: s, log: log}).fetchLog(ctx) {
 		if f.err != nil {
 			return access, f.err
 		}
 		if f.first > reached+1 {
-			return access, firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", t.History, reached+1, f.first-1)
+			return access, firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", s.ID, reached+1, f.first-1)
 		}
 		for _, e := range f.entries {
 			if e.Index <= reached || len(e.Data) == 0 {
@@ -97,7 +82,7 @@ func (t *Tail) ReadAccess(ctx context.Context) (*engine.Access, error) {
 			}
 			entry, err := command.ParseEntry(e.Data)
 			if err != nil {
-				return access, t.store.errDamaged(t.store.logName(f.logObject), "%v", err)
+				return access, s.errDamaged(s.logName(f.logObject), "%v", err)
 			}
 			access.Follow(entry)
 		}

@@ -14,9 +14,10 @@ import (
 
 // Plan is how a store is restored: from a base, and the objects of the log after it.
 type Plan struct {
-	Base *backup.Manifest
-	At   firn.Point // to which the result is cut back; zero: it is not
-	To   Point      // where the base and the log end
+	Base  *backup.Manifest
+	At    firn.Point // to which the result is cut back; zero: it is not
+	To    Point      // where the base and the log end
+	Index uint64     // of their last entry
 
 	LogObjects int
 	LogBytes   int64
@@ -75,14 +76,6 @@ func (p *Plan) lastPosition() firn.Position {
 		return p.At.Position()
 	}
 	return p.To.Position
-}
-
-// Index returns the last entry of the base and the log.
-func (p *Plan) Index() uint64 {
-	if len(p.log) == 0 {
-		return p.Base.Index
-	}
-	return p.log[len(p.log)-1].last
 }
 
 // IsSingle reports whether the history has only single backups, so that no cluster is known to have
@@ -155,7 +148,7 @@ func (p *planner) begin(ctx context.Context, i int) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan := &Plan{Base: m, To: Point{m.Position, m.Time}, Faults: p.faults, store: p.Store}
+	plan := &Plan{Base: m, To: Point{m.Position, m.Time}, Index: m.Index, Faults: p.faults, store: p.Store}
 	plan.isSingle = !slices.ContainsFunc(p.bases, func(b Base) bool { return !b.Single })
 	if !p.toEnd {
 		plan.At = p.at
@@ -218,7 +211,7 @@ func (p *planner) follow(ctx context.Context, plan *Plan) error {
 func (p *Plan) add(objects []logObject) {
 	for _, o := range objects {
 		p.log, p.LogObjects, p.LogBytes = append(p.log, o), p.LogObjects+1, p.LogBytes+o.bytes
-		p.To = Point{o.position, record.Time(o.micros)}
+		p.To, p.Index = Point{o.position, record.Time(o.micros)}, o.last
 	}
 }
 

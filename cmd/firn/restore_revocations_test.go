@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
 
@@ -36,6 +37,7 @@ func (o *overTCP) awaitUpload(url, position string) {
 
 func TestRestoreRepeatsRevocations(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	objects, dir := t.TempDir(), t.TempDir()
 	url := "file://" + objects
 	o := startWithBucket(t, t.TempDir(), server.Bucket{URL: url}, slog.DiscardHandler)
@@ -104,10 +106,13 @@ func TestRestoreRepeatsRevocations(t *testing.T) {
 	}
 	dryRun(exitDamaged, "--ignore-lost-revocations", url, "--at", point)
 	dryRun(0, "check firn user list", url, "--at", point, "--ignore-lost-revocations")
+	o.want(0, "", as("backup create "+url)...) // a later base makes that object needless
+	dryRun(0, deleted, url, "--at", point)
 }
 
 func TestOtherHistoriesGrantOnlyAfterAClaim(t *testing.T) {
 	t.Parallel()
+	testenv.AllowRepairs(t, testenv.RepairBucket)
 	objects := t.TempDir()
 	b := server.Bucket{URL: "file://" + objects}
 	o := startWithBucket(t, t.TempDir(), b, slog.DiscardHandler)

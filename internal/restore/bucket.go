@@ -60,7 +60,11 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 	if err := p.chooseErasures(kept, until); err != nil {
 		return err
 	}
-	return p.chooseRevocationsInBucket(ctx, store)
+	ends, err := store.HistoryEnds(ctx)
+	if err != nil {
+		return err
+	}
+	return p.chooseRevocations(ctx, ends, p.Log.Index, nil)
 }
 
 // checkLogEnd reports a log that has lost its last objects. What is left can still be restored.

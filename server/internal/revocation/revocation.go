@@ -102,7 +102,7 @@ func Plan(stored []engine.Definition, histories []Later, skip []string, addAdmin
 		if h.locksOut(s.admins(), next.admins(), skip, now) {
 			return nil, h.errLockedOut(restored.admins(), now)
 		}
-		for _, c := range next.changesFrom(s, nil) {
+		for _, c := range next.changesFrom(s, nil, nil) {
 			if !h.IsOwn {
 				from[Key(c.Class, c.Name)] = h.History
 			}
@@ -110,11 +110,7 @@ func Plan(stored []engine.Definition, histories []Later, skip []string, addAdmin
 		s = next
 	}
 	maps.DeleteFunc(s.users, func(name string, u *security.User) bool { return restored.users[name] == nil && !isAdmin(u) })
-	changes := s.changesFrom(restored, skip)
-	for i, c := range changes {
-		changes[i].From = from[Key(c.Class, c.Name)]
-	}
-	return changes, nil
+	return s.changesFrom(restored, skip, from), nil
 }
 
 // admins leaves out those that are skipped, so an operator can ask for an open store.
@@ -208,8 +204,9 @@ func (s state) admins() []*security.User {
 
 func isAdmin(u *security.User) bool { return u != nil && u.Role == firn.RoleAdmin && !u.Extended() }
 
-func (s state) changesFrom(restored state, skip []string) (all []Change) {
+func (s state) changesFrom(restored state, skip []string, from map[string]firn.ID) (all []Change) {
 	add := func(c Change, old []byte) {
+		c.From = from[Key(c.Class, c.Name)]
 		if c.Skipped = bytes.Equal(c.Body, old); c.Skipped {
 			c.Effects = nil
 		}
