@@ -3,9 +3,9 @@ package continuous
 import (
 	"cmp"
 	"context"
-	"errors"
-	"math"
+	"path"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -15,120 +15,90 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// LaterAccess returns the users and roles at the end of each of the cluster's histories that has
-// events after a point of this one. Each of lost says why some of their changes may be unknown.
-func (s *Store) LaterAccess(ctx context.Context, after Point) (all [][]engine.Definition, lost []error, _ error) {
+// HistoryEnds lists the cluster's histories that have a base.
+func (s *Store) HistoryEnds(ctx context.Context) (all []backup.HistoryEnd, _ error) {
 	for _, h := range append([]History{s.History}, s.relatives()...) {
-		isLater := func(end Point) bool { return !end.Time.Before(after.Time) }
-		if h.ID == s.ID {
-			isLater = func(end Point) bool { return end.Position > after.Position }
+		end, err := (&Store{History: h, bucket: s.bucket}).historyEnd(ctx)
+		if err != nil {
+			return nil, err
 		}
-		r := &accessReader{store: &Store{History: h, bucket: s.bucket}}
-		if err := r.read(ctx, isLater); err != nil {
-			return nil, nil, err
-		}
-		if r.access != nil {
-			all = append(all, r.access.Latest)
-		}
-		if r.lost != nil {
-			lost = append(lost, r.lost)
+		if end.ReadAccess != nil {
+			all = append(all, end)
 		}
 	}
-	return all, lost, nil
+	return all, nil
 }
 
-// accessReader reads the users and roles of a history's newest intact base, and follows them through
-// whatever can be read of the log after it.
-type accessReader struct {
-	store  *Store
-	access *engine.Access // nil: no base was read
-	lost   error
-}
-
-// tolerate keeps the error of an object that cannot be read, and returns any other.
-func (r *accessReader) tolerate(err error) error {
-	if !isUnreadable(err) && !errors.Is(err, firn.ErrInvalid) { // it needs another key
-		return err
-	}
-	r.lost = cmp.Or(r.lost, err)
-	return nil
-}
-
-func (r *accessReader) read(ctx context.Context, isLater func(end Point) bool) error {
-	bases, err := r.store.Bases(ctx)
+func (s *Store) historyEnd(ctx context.Context) (end backup.HistoryEnd, _ error) {
+	bases, err := s.Bases(ctx)
 	if err != nil || len(bases) == 0 {
-		return err
+		return end, err
 	}
-	newest := bases[len(bases)-1]
-	for _, b := range slices.Backward(bases) {
-		log, end, err := r.listLog(ctx, b.Index)
+	base, log := bases[len(bases)-1], []logObject{}
+	end.History, end.Index = s.ID, base.Index
+	named, modified := base.Taken, base.Taken
+	for o, err := range s.logAfter(ctx, base.Index) {
 		if err != nil {
-			return err
+			return end, err
 		}
-		m, err := r.store.Manifest(ctx, b)
-		switch {
-		case err != nil: // its name tells the time, but not the position
-			end = Point{math.MaxUint64, later(end.Time, b.Taken.Add(time.Second))}
-		case end.Position < m.Position:
-			end = Point{m.Position, m.Time}
-		}
-		if b == newest && !isLater(end) {
-			return nil
-		}
-		if err == nil {
-			r.access, err = backup.ReadAccess(ctx, r.store, m)
-		}
-		if err == nil {
-			if len(log) > 0 && log[len(log)-1].last >= newest.Index {
-				r.lost = nil // the log has what the later bases have
-			}
-			return r.follow(ctx, b.Index, log)
-		}
-		if err := r.tolerate(err); err != nil {
-			return err
-		}
+		log, end.Index = append(log, o), o.last
+		named, modified = later(named, record.Time(o.micros)), later(modified, o.modified)
 	}
-	return nil
+	for o, err := range s.bucket.List(ctx, s.ID.String()+aliveDir, "") {
+		if err != nil {
+			return end, err
+		}
+		nanos, _ := strconv.ParseInt(path.Base(o.Name), 10, 64) // another object proves nothing
+		named, modified = later(named, time.Unix(0, nanos)), later(modified, o.Modified)
+	}
+	// The names have only some of the times, and in a copy of a bucket all objects are new.
+	end.Active = slices.MinFunc([]time.Time{modified, named.Add(aliveEvery)}, time.Time.Compare)
+	end.ReadAccess = func(ctx context.Context) (*engine.Access, error) { return s.readAccess(ctx, base, log) }
+	end.Successors, err = s.successors(ctx)
+	return end, err
 }
 
-func (r *accessReader) listLog(ctx context.Context, index uint64) (log []logObject, end Point, _ error) {
-	for o, err := range r.store.logAfter(ctx, index) {
-		if err != nil {
-			return nil, end, err
-		}
-		if log = append(log, o); o.marked {
-			end = Point{o.position, record.Time(o.micros)}
-		}
+func (s *Store) readAccess(ctx context.Context, base Base, log []logObject) (*engine.Access, error) {
+	m, err := s.Manifest(ctx, base)
+	if err != nil {
+		return nil, err
 	}
-	return log, end, nil
-}
-
-func (r *accessReader) follow(ctx context.Context, reached uint64, log []logObject) error {
+	access, err := backup.ReadAccess(ctx, s, m)
+	if err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(log, func(a, b logObject) int { return cmp.Compare(a.first, b.first) }) // those of two leaders overlap
-	hasGap := false
-	for f := range (&Plan{store: r.store, log: log}).fetchLog(ctx) {
+	reached := base.Index
+	for f := range (&Plan{store: s, log: log}).fetchLog(ctx) {
 		if f.err != nil {
-			if err := r.tolerate(f.err); err != nil {
-				return err
-			}
-			continue
+			return access, f.err
 		}
 		if f.first > reached+1 {
-			hasGap = true
-			gap := firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", r.store.ID, reached+1, f.first-1)
-			r.lost = cmp.Or[error](r.lost, gap)
+			return access, firn.Errorf(firn.ErrDamaged, "the log of the history %v lacks the entries %d to %d", s.ID, reached+1, f.first-1)
 		}
 		for _, e := range f.entries {
 			if e.Index <= reached || len(e.Data) == 0 {
 				continue
 			}
-			if entry, err := command.ParseEntry(e.Data); err == nil {
-				r.access.Follow(entry, hasGap)
-			} else if r.lost == nil {
-				r.lost = r.store.errDamaged(r.store.logName(f.logObject), "%v", err)
+			entry, err := command.ParseEntry(e.Data)
+			if err != nil {
+				return access, s.errDamaged(s.logName(f.logObject), "%v", err)
 			}
+			access.Follow(entry)
 		}
 		reached = max(reached, f.last)
 	}
-	return ctx.Err()
+	return access, ctx.Err()
+}
+
+// successors follows the markers of claims, which outlast the removal of a history.
+func (s *Store) successors(ctx context.Context) (all []firn.ID, _ error) {
+	for {
+		w, err := s.writers(ctx)
+		next := w.replacement().By
+		if err != nil || next.IsZero() || slices.Contains(all, next) {
+			return all, err
+		}
+		all, s = append(all, next), &Store{History: History{ID: next}, bucket: s.bucket}
+	}
 }

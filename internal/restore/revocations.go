@@ -3,76 +3,103 @@ package restore
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
-	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server"
 )
 
-// earliestEnd returns a point that the restored store will reach at least.
-func (p *Plan) earliestEnd() continuous.Point {
-	switch last := p.last(); {
-	case includes(p.At, last):
-		return last
-	case p.LogObjects() > 0:
-		within, _ := p.Log.Split()
-		return within.To
+func (p *Plan) chooseRevocationsInDirectory(ctx context.Context, list []backup.Listed) error {
+	var lost error
+	var ends []backup.HistoryEnd
+	for _, b := range list { // the furthest of each history comes last
+		if b.Err != nil || b.History == p.Base.History {
+			lost = b.Err
+		}
+		if b.Err == nil {
+			read := func(ctx context.Context) (*engine.Access, error) {
+				return backup.ReadAccess(ctx, p.storage, &b.Manifest)
+			}
+			ends = slices.DeleteFunc(ends, func(e backup.HistoryEnd) bool { return e.History == b.History })
+			ends = append(ends, backup.HistoryEnd{History: b.History, Index: b.Index, Active: b.Taken, ReadAccess: read})
+		}
 	}
-	return continuous.Point{Time: p.At.Moment()} // zero for a position
+	return p.chooseRevocations(ctx, ends, p.Base.Index, lost)
 }
 
-// laterAccessInDirectory is like [continuous.Store.LaterAccess]. It reads the furthest intact backup of
-// each history.
-func (p *Plan) laterAccessInDirectory(ctx context.Context, list []backup.Listed) (all [][]engine.Definition, lost []error, _ error) {
-	after, isRead, furthest := p.earliestEnd(), map[firn.ID]bool{}, p.Base.Name
-	for _, b := range slices.Backward(list) {
-		isLater := !b.Time.Before(after.Time)
-		if b.History == p.Base.History {
-			isLater, furthest = b.Position > after.Position, max(furthest, b.Name)
-		}
-		if b.Err != nil || isRead[b.History] || !isLater {
-			continue
-		}
-		switch access, err := backup.ReadAccess(ctx, p.storage, &b.Manifest); {
-		case err == nil:
-			all, isRead[b.History] = append(all, access.Latest), true
-		case errors.Is(err, firn.ErrDamaged), errors.Is(err, firn.ErrUnsupported):
-			lost = append(lost, err)
-		default:
-			return nil, nil, err
-		}
+// countedHistories returns the restored history with its successors, and the others that may be
+// production. One that those have outlasted or replaced was a drill, or is a predecessor.
+func countedHistories(ends []backup.HistoryEnd, own firn.ID) (line, unclaimed []backup.HistoryEnd) {
+	ids := []firn.ID{own}
+	if at := slices.IndexFunc(ends, func(e backup.HistoryEnd) bool { return e.History == own }); at >= 0 {
+		ids = append(ids, ends[at].Successors...)
 	}
-	for _, b := range list {
-		if b.Err != nil && b.Name > furthest { // names sort by time
-			lost = append(lost, b.Err)
-		}
-	}
-	return all, lost, nil
+	line = slices.DeleteFunc(slices.Clone(ends), func(e backup.HistoryEnd) bool { return !slices.Contains(ids, e.History) })
+	slices.SortFunc(line, func(a, b backup.HistoryEnd) int { return slices.Index(ids, a.History) - slices.Index(ids, b.History) })
+	return line, slices.DeleteFunc(slices.Clone(ends), func(e backup.HistoryEnd) bool {
+		isOutlasted := slices.ContainsFunc(line, func(l backup.HistoryEnd) bool { return l.Active.After(e.Active) })
+		return isOutlasted || slices.Contains(ids, e.History) || slices.Contains(e.Successors, own)
+	})
 }
 
-// chooseRevocations takes the users and roles of the later backups.
-func (p *Plan) chooseRevocations(ctx context.Context, later [][]engine.Definition, lost []error) error {
-	p.laterAccess = slices.DeleteFunc(later, func(versions []engine.Definition) bool { return len(versions) == 0 })
-	all := slices.Concat(p.laterAccess...)
-	for _, key := range p.options.SkipRevocations {
-		if !slices.ContainsFunc(all, func(v engine.Definition) bool { return server.RevocationKey(v.Class, v.Name) == key }) {
-			return firn.Errorf(firn.ErrInvalid, "--skip-revocation %.100q matches no user or role in the later backups; use NAME or role:NAME, as listed by firn restore --dry-run", key)
-		}
-	}
-	if len(lost) == 0 {
+// isUnreadable reports whether trying again would not help. An ErrInvalid asks for another key.
+func isUnreadable(err error) bool {
+	return errors.Is(err, firn.ErrDamaged) || errors.Is(err, firn.ErrUnsupported) || errors.Is(err, firn.ErrInvalid)
+}
+
+// chooseRevocations reads the users and roles that are later than the base and its log, which end at an
+// index. lost, if not nil, says why some are unknown.
+func (p *Plan) chooseRevocations(ctx context.Context, ends []backup.HistoryEnd, index uint64, lost error) error {
+	o, own := &p.options, p.Base.History
+	if o.SkipAllRevocations {
 		return nil
 	}
-	hasUsers := len(all) > 0
+	var keys []string
+	for _, e := range ends {
+		keys = append(keys, server.RevocationHistoryKey(e.History))
+	}
+	line, unclaimed := countedHistories(ends, own)
+	for i, e := range slices.Concat(line, unclaimed) {
+		isRestored := e.History == own && e.Index <= index && includes(p.At, p.last())
+		if isRestored || slices.Contains(o.SkipRevocations, server.RevocationHistoryKey(e.History)) {
+			continue
+		}
+		access, err := e.ReadAccess(ctx)
+		switch {
+		case err == nil:
+		case !isUnreadable(err):
+			return err
+		case i < len(line):
+			lost = err
+		case lost == nil:
+			lost = fmt.Errorf("%w (if that history is a drill, add --skip-revocation %s)", err, server.RevocationHistoryKey(e.History))
+		}
+		if access != nil && len(access.Latest) > 0 {
+			p.laterAccess = append(p.laterAccess, server.LaterAccess{History: e.History, Versions: access.Latest, IsOwn: e.History == own, Grants: i < len(line)})
+			for _, v := range access.Latest {
+				keys = append(keys, server.RevocationKey(v.Class, v.Name))
+			}
+		}
+	}
+	for _, key := range o.SkipRevocations {
+		if !slices.Contains(keys, key) {
+			return firn.Errorf(firn.ErrInvalid, "--skip-revocation %.100q matches no user, role or history in the later backups; use NAME, role:NAME or history:ID, as listed by firn restore --dry-run", key)
+		}
+	}
+	if lost == nil {
+		return nil
+	}
+	hasUsers := len(p.laterAccess) > 0
 	if !hasUsers { // if the base cannot be read either, Run says what to do
-		own, err := backup.ReadAccess(ctx, p.storage, p.Base)
-		hasUsers = err == nil && len(own.Latest) > 0
+		base, err := backup.ReadAccess(ctx, p.storage, p.Base)
+		hasUsers = err == nil && len(base.Latest) > 0
 	}
-	if hasUsers && !p.options.IgnoreLostRevocations {
-		return firn.Errorf(firn.ErrDamaged, "%v. That is after the restored point, but it may revoke a user's access. To restore without it, add --ignore-lost-revocations, and then check firn user list", lost[0])
+	if hasUsers && !o.IgnoreLostRevocations {
+		return firn.Errorf(firn.ErrDamaged, "%v. That is after the restored point, but it may revoke a user's access. To restore without it, add --ignore-lost-revocations, and then check firn user list", lost)
 	}
-	p.notef("warning: later changes of users and roles may be missing, so check firn user list: %v", lost[0])
+	p.notef("warning: later changes of users and roles may be missing, so check firn user list: %v", lost)
 	return nil
 }
