@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/ancestry"
 	"github.com/firndb/firn/server"
 )
 
@@ -62,7 +63,13 @@ func (p *Plan) chooseRevocations(ctx context.Context, ends []backup.HistoryEnd, 
 		keys = append(keys, server.RevocationHistoryKey(e.History))
 	}
 	line, unclaimed := countedHistories(ends, own)
-	for i, e := range slices.Concat(line, unclaimed) {
+	counted := slices.Concat(line, unclaimed)
+	for _, e := range ends {
+		if ancestry.Descends(e.History, own) && !slices.ContainsFunc(counted, func(c backup.HistoryEnd) bool { return c.History == e.History }) {
+			p.notef("the history %v is taken for a drill, because production ran after it; its changes of users and roles are not repeated", e.History)
+		}
+	}
+	for i, e := range counted {
 		isRestored := e.History == own && e.Index <= index && includes(p.At, p.last())
 		if isRestored || slices.Contains(o.SkipRevocations, server.RevocationHistoryKey(e.History)) {
 			continue
