@@ -50,6 +50,22 @@ func (b *Backer) tryToOpen(ctx context.Context) {
 	b.hasTriedToOpen.Store(true)
 }
 
+func (b *Backer) isShutOut() bool { return b.hasTriedToOpen.Load() && !b.hasOpened.Load() }
+
+// shutOutWarnings names the nodes that could not take the backup over.
+func (b *Backer) shutOutWarnings() (all []string) {
+	const problem = " cannot open the bucket, so it leads last; give it the same --bucket-key, endpoint and credentials as the leader"
+	if b.isShutOut() {
+		all = append(all, "this node"+problem)
+	}
+	for _, m := range b.replica.Members() {
+		if m.report().IsShutOut {
+			all = append(all, "the member "+m.ID+problem)
+		}
+	}
+	return all
+}
+
 // RefreshOthers asks the bucket briefly. If that fails, what was last seen counts.
 func (b *Backer) RefreshOthers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)

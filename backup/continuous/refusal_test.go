@@ -190,6 +190,7 @@ func TestANodeThatCannotOpenTheBucketLeadsLast(t *testing.T) {
 		c.buckets[0] = must(bucket.WithKey(c.bucket, buckettest.KeyFile(t)))
 		c.run(0)
 		c.settled()
+		c.awaitWarning("cannot open the bucket")
 		c.wantError(c.db.Transfer(t.Context(), "n1"), firn.ErrInvalid, "cannot open it")
 		leader := c.leader()
 		c.setAway(true)

@@ -92,7 +92,7 @@ func (b *Backer) Report() json.RawMessage {
 	r.Leads = b.lead != nil
 	b.mu.Unlock()
 	r.Answers, r.Flags, r.InUse = b.responder.answered(), b.Flags, b.inUse()
-	r.IsShutOut = b.hasTriedToOpen.Load() && !b.hasOpened.Load()
+	r.IsShutOut = b.isShutOut()
 	text, _ := json.Marshal(r) // nil for a time after the year 9999, which no clock has
 	return text
 }
@@ -203,6 +203,8 @@ func (b *Backer) Warnings() []string {
 		all = append(all, fmt.Sprintf("the backup to the bucket has an error, and lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
 	case s.Lag > b.Every+lagMax:
 		all = append(all, fmt.Sprintf("the backup to the bucket lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
+	default: // the bucket works for the leader
+		all = append(all, b.shutOutWarnings()...)
 	}
 	if s.ErasuresMissing > 0 {
 		all = append(all, s.erasuresWarning())
