@@ -72,7 +72,7 @@ func TestReaderThatKeepsAViewFromObeyingIsReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer reader.Rollback()
+	defer func() { _ = reader.Rollback() }()
 	if _, err := reader.Exec(`SELECT * FROM counts`); err != nil {
 		t.Fatal(err)
 	}

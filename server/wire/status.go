@@ -10,7 +10,7 @@ import (
 // each, as the answering node sees them.
 //
 //	[leader str, term uint, cluster id, history id, cluster version uint, nodes array of node, access str,
-//	 warnings array of str, bucket, last backup time, tasks array of task]
+//	 warnings array of str, bucket, last backup time, tasks array of task, copied at time]
 //	node = [id str, role str, up bool, address str, peer str, http str, applied uint, lag uint, version str,
 //	        disk free uint, damage str, copied uint, copy bytes uint, copy given up str, moved from str,
 //	        last scrub time, hold version uint]
