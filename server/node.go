@@ -55,7 +55,7 @@ type Node struct {
 	strangerWarnings atomic.Pointer[[]string]      // see strangersTask
 
 	opensBuckets        bool                         // they are not simulated; set by start
-	isFoundingUnchecked bool                         // see checkBucketUnused; only whoever opens a replica uses it
+	isFoundingUnchecked bool                         // see checkBucketUnused; used only while a replica is opened
 	savedBucket         savedBucket                  // only the task bucket-settings and Close use it
 	earlierBucket       atomic.Pointer[openedBucket] // nil: the node uses that of its flags
 

@@ -33,15 +33,18 @@ func (l *lead) checkFounding(ctx context.Context) error {
 		return l.checkFounding(ctx)
 	}
 	hasWrittenThere := r.Settings.URL == l.Bucket.String() && len(r.Claims) > 0
-	if !r.Unchecked && !hasWrittenThere || !r.FoundedBeside.IsZero() {
+	mayHavePredecessor := r.Unchecked || hasWrittenThere
+	if !mayHavePredecessor || !r.FoundedBeside.IsZero() {
 		return nil
 	}
 	earlier, err := ClusterIn(ctx, l.Bucket)
 	if err != nil || earlier.IsZero() || earlier == r.Cluster || earlier == r.Unrelated {
 		return err
 	}
-	if isPredecessor, err := l.hasEndedBeforeFirstEvent(ctx, earlier); err != nil || !isPredecessor && !r.Unchecked {
-		return err
+	if !r.Unchecked {
+		if isPredecessor, err := l.hasEndedBeforeFirstEvent(ctx, earlier); err != nil || !isPredecessor {
+			return err
+		}
 	}
 	r.FoundedBeside = earlier
 	return r.save(ctx, l.Engine, l.replica, l.term)

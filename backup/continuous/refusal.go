@@ -31,8 +31,8 @@ type Gate struct {
 func (g *Gate) Check() error {
 	r := g.currentRecord()
 	replaced := r.Replaced
-	if g.Backer != nil && !replaced.ends(r) {
-		replaced = *g.Backer.replaced.Load()
+	if g.Backer != nil {
+		replaced = g.Backer.knownReplacement(r)
 	}
 	switch {
 	case replaced.ends(r):

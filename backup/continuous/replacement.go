@@ -59,11 +59,20 @@ func (o *owner) recordReplacement(ctx context.Context, w writers, r *bucketRecor
 	return err
 }
 
+// knownReplacement returns the record's if that is in force, and otherwise the one that this node has
+// last seen in the bucket, which no leader may have recorded yet.
+func (b *Backer) knownReplacement(r *bucketRecord) replacement {
+	if r.Replaced.ends(r) {
+		return r.Replaced
+	}
+	return *b.replaced.Load()
+}
+
 // checkNotDeleted keeps a replaced cluster from uploading its history again, with the values that
 // production has erased since.
 func (l *lead) checkNotDeleted(ctx context.Context) error {
 	r, err := readRecord(l.Engine)
-	if err != nil || !r.Replaced.ends(&r) && !l.backer.replaced.Load().ends(&r) {
+	if err != nil || !l.backer.knownReplacement(&r).ends(&r) {
 		return err
 	}
 	all, err := Histories(ctx, l.Bucket)
