@@ -25,9 +25,9 @@ type Advance struct {
 
 	// Groups are consumer groups that keep up with the clock: it also stops at their retries, and
 	// moves only while they are idle.
-	Groups []string
+	Groups []string `wire:"max=IdleGroupsMax"`
 
 	// ID makes a repetition safe: it completes the first advance with this id, and moves the clock
 	// no further. If it is zero, the client chooses one for its own retries.
-	ID ID
+	ID ID `wire:"0"`
 }

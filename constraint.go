@@ -34,7 +34,7 @@ type ConstraintError struct {
 
 	// Type says that a unique value is taken, or that a quantity's changes do not sum to zero. It is ""
 	// for all other refusals, also if the expression of such a constraint has failed.
-	Type ConstraintType
+	Type ConstraintType `wire:"optional"`
 
 	// Holder is the stream that has the unique value. It is "" unless the caller may read that stream.
 	Holder string

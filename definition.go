@@ -53,7 +53,7 @@ func (c DefinitionClass) String() string {
 
 // Definition is one version of a definition.
 type Definition struct {
-	Class    DefinitionClass
+	Class    DefinitionClass `wire:"max=255"`
 	Name     string
 	Version  uint64   // from 1; each change adds one
 	Position Position // of the event in $definitions that records this version
@@ -63,16 +63,16 @@ type Definition struct {
 
 	// Numbers is set for folds, views and upcasters, unless the version deletes them. It says
 	// how their rules compute.
-	Numbers Numbers
+	Numbers Numbers `wire:"optional"`
 
-	Applied bool // a [Deployment] has made this version
+	Applied bool `wire:"optional"` // a [Deployment] has made this version
 }
 
 // DefineOptions are for a change of a fold, an upcaster, a user or a role.
 type DefineOptions struct {
 	// Numbers is for a source that states none. By default a name keeps the numbers that it has,
 	// and a new name gets decimal ones.
-	Numbers Numbers
+	Numbers Numbers `wire:"optional"`
 
 	// Force switches the numbers even if snapshots that cannot be computed again depend on them. For a
 	// user or a role, it accepts a prefix that looks like a slip.
@@ -80,7 +80,7 @@ type DefineOptions struct {
 
 	// Weaken allows a change after which a category is no longer permanent, or that removes or changes
 	// a constraint, or a rule or an upcaster's step on which one depends. Otherwise that is ErrInvalid.
-	Weaken bool
+	Weaken bool `wire:"optional"`
 }
 
 // Definitions is implemented by stores that keep folds, views, upcasters, schemas, users
@@ -113,14 +113,14 @@ type Deployment struct {
 
 	// Definitions has the Class, Name and Source of folds, views, upcasters and schemas. An empty
 	// source deletes the definition, which may also be a group's.
-	Definitions []Definition
+	Definitions []Definition `wire:"max=DeploymentChangesMax,only=Class Name Source"`
 
 	// Groups are created, or get these settings and this filter and keep their progress. From counts
 	// only for a new one.
-	Groups []Group
+	Groups []Group `wire:"max=DeploymentChangesMax"`
 
 	DryRun bool // only check the changes
-	Weaken bool // as in [DefineOptions]; a dry run does not need it
+	Weaken bool `wire:"optional"` // as in [DefineOptions]; a dry run does not need it
 }
 
 // LastApplied returns the newest of a name's versions that a [Deployment] has made. There is none if

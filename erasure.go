@@ -48,7 +48,7 @@ type EraseRequest struct {
 
 	// Prefix limits the erasure of a Subject to the streams whose names begin with it, such as
 	// those of one tenant.
-	Prefix string
+	Prefix string `wire:"required"`
 
 	DryRun bool // only say what would change
 	Purge  bool // clean the nodes' files at once, and wait for that
@@ -62,7 +62,7 @@ type EraseRequest struct {
 	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased
 	// like Stream, and loses its metadata. [Memory] refuses it.
 	// It is a pointer so that requests can be compared.
-	StreamPrefixes *[]string
+	StreamPrefixes *[]string `wire:"required,max=ErasurePrefixesMax"`
 }
 
 // Check returns an error if the request itself is invalid.
@@ -107,11 +107,11 @@ type Erasure struct {
 	ID      ID     `json:"id"`
 	Stream  string `json:"stream,omitempty"`
 	Subject string `json:"subject,omitempty"`
-	Prefix  string `json:"prefix,omitempty"`
+	Prefix  string `json:"prefix,omitempty" wire:"18.0"`
 
 	// Rules are those for the subject when it was erased. A restore erases by them again. They
 	// include the prefix, so that a program that does not know Prefix cannot lose it.
-	Rules json.RawMessage `json:"rules,omitempty"`
+	Rules json.RawMessage `json:"rules,omitempty" wire:"nil"`
 
 	Actor     string    `json:"actor,omitempty"` // who asked
 	Requested time.Time `json:"requested,omitzero"`
@@ -128,30 +128,30 @@ type Erasure struct {
 
 	// Findings are up to 100 signs that personal data of the subject is left, or would be in a dry
 	// run. A repeated request renews them. They have no influence on [Erasure.Purged].
-	Findings []ErasureFinding `json:"findings,omitempty"`
+	Findings []ErasureFinding `json:"findings,omitempty" wire:"18.2"`
 
 	// Checked says that the store has looked for findings. Earlier releases did not.
-	Checked bool `json:"checked,omitempty"`
+	Checked bool `json:"checked,omitempty" wire:"18.1"`
 
 	// Only in a dry run: the first 100 streams by name whose stored or scheduled events would
 	// change, the number of all of them, and the number of these events that also have another
 	// subject with the same key, as guest:6 beside guest:5. With StreamPrefixes, SharedEvents counts
 	// the events for other streams in the schedules that would be cancelled.
-	Streams      []string `json:"streams,omitempty"`
-	StreamCount  uint64   `json:"stream_count,omitempty"`
-	SharedEvents uint64   `json:"shared_events,omitempty"`
+	Streams      []string `json:"streams,omitempty" wire:"18.3"`
+	StreamCount  uint64   `json:"stream_count,omitempty" wire:"18.4"`
+	SharedEvents uint64   `json:"shared_events,omitempty" wire:"18.5"`
 
 	// NeedsForce names up to 100 streams whose snapshots cover hidden events; only in a dry run.
 	NeedsForce []string `json:"needs_force,omitempty"`
 
 	// Unattributed names up to 100 streams whose snapshots cover scavenged events, and which
 	// nothing ties to the subject. They stay, and have the values if those events had them.
-	Unattributed []string `json:"unattributed,omitempty"`
+	Unattributed []string `json:"unattributed,omitempty" wire:"17,optional"`
 
 	// Repeated says that this erasure was made before, and the request has changed nothing.
 	Repeated bool `json:"repeated,omitempty"`
 
-	Nodes []ErasureNode `json:"nodes,omitempty"` // today's members
+	Nodes []ErasureNode `json:"nodes,omitempty" wire:"max=1024"` // today's members
 
 	// BackupsUntil is when the last continuous backup with the values expires. It is zero
 	// without a bucket, and before the nodes' files are cleaned. It is 9999-12-31 if no end is known.
@@ -162,20 +162,20 @@ type Erasure struct {
 
 	// StreamPrefixes are those of the request, sorted. Rules has them too, and StreamCount is the
 	// number of erased streams.
-	StreamPrefixes []string `json:"stream_prefixes,omitempty"`
+	StreamPrefixes []string `json:"stream_prefixes,omitempty" wire:"19.0"`
 
 	// Matches counts the streams of each of StreamPrefixes; only in a dry run. A prefix that ends
 	// within a word, as acme does, is split into up to 100 longer ones, such as acme- and acme2-.
-	Matches []ErasureMatch `json:"matches,omitempty"`
+	Matches []ErasureMatch `json:"matches,omitempty" wire:"19.1"`
 
 	// NearMisses counts streams that would stay although their names resemble StreamPrefixes, under
 	// up to 100 prefixes; only in a dry run.
-	NearMisses []ErasureMatch `json:"near_misses,omitempty"`
+	NearMisses []ErasureMatch `json:"near_misses,omitempty" wire:"19.2"`
 
 	// Unhandled lists the consumer groups that have yet to handle some of the events; only in a
 	// dry run. GroupsChecked says that the store has looked for them. Earlier releases did not.
-	Unhandled     []ErasureGroup `json:"unhandled,omitempty"`
-	GroupsChecked bool           `json:"groups_checked,omitempty"`
+	Unhandled     []ErasureGroup `json:"unhandled,omitempty" wire:"19.4"`
+	GroupsChecked bool           `json:"groups_checked,omitempty" wire:"19.3"`
 }
 
 // ErasureMatch counts the streams that begin with a prefix.

@@ -92,25 +92,25 @@ func (r Retry) String() string {
 // Error is the type of every error that a [Store] returns, except for the
 // errors of a context. All its fields travel over the wire.
 type Error struct {
-	Kind    Kind
+	Kind    Kind `wire:"required,max=255"`
 	Message string
 
 	Stream    string         // the stream concerned, if there is one
 	Conflict  *ConflictError // set if Kind is ErrConflict and an expectation was not met
 	Leader    string         // ErrNotLeader: the leader's address for clients; "": unknown
-	Positions []Position     // ErrIDReused: where the id is stored; ErrTombstoned, ErrDeleted: where that happened; ErrDeletedSince: both; ErrProgram: the event
-	IDs       []ID           // ErrUnknown, ErrIDReused, ErrPartialRepeat: the ids concerned
+	Positions []Position     `wire:"max=writesMax"` // ErrIDReused: where the id is stored; ErrTombstoned, ErrDeleted: where that happened; ErrDeletedSince: both; ErrProgram: the event
+	IDs       []ID           `wire:"max=writesMax"` // ErrUnknown, ErrIDReused, ErrPartialRepeat: the ids concerned
 
-	Condition *ConditionError // set if Kind is ErrConflict and a [Condition] failed
+	Condition *ConditionError `wire:"optional"` // set if Kind is ErrConflict and a [Condition] failed
 
-	Constraint *ConstraintError // set if Kind is ErrInvalid and a fold's constraint refused the append
+	Constraint *ConstraintError `wire:"10,optional"` // set if Kind is ErrInvalid and a fold's constraint refused the append
 
 	// Final says that the same call would fail again, although its kind allows a retry. A query
 	// that has met the node's time limit is an ErrTimeout with Final set.
-	Final bool
+	Final bool `wire:"optional"`
 
 	// Archive says that the archive's bucket or one of its objects has failed, and not the node.
-	Archive bool
+	Archive bool `wire:"optional"`
 }
 
 // Errorf returns an *Error of a kind.

@@ -17,13 +17,13 @@ type Group struct {
 	Stream         string
 	Category       string
 	All            bool
-	Types          []string // as in [Query]
-	TypePrefixes   []string
-	StreamPrefixes []string
-	From           Point // where the group starts; zero: the first event
+	Types          []string `wire:"max=typesMax"` // as in [Query]
+	TypePrefixes   []string `wire:"max=typesMax"`
+	StreamPrefixes []string `wire:"max=typesMax"`
+	From           Point    // where the group starts; zero: the first event
 
 	Unordered   bool          // deliver a stream's next event before the previous one is settled
-	OnPark      OnPark        // what happens to the later events of a stream when one is parked
+	OnPark      OnPark        `wire:"max=1"` // what happens to the later events of a stream when one is parked
 	MaxAttempts uint32        // deliveries of an event before it is parked; default 10
 	Lease       time.Duration // how long a consumer may take for a delivery; default 30 s
 	InFlight    uint32        // deliveries that one consumer may hold; default 256
@@ -32,26 +32,26 @@ type Group struct {
 
 	// Extra has the settings of a group that a KurrentDB client has created. The TCP
 	// protocol does not carry it, and an update without it keeps it.
-	Extra string
+	Extra string `wire:"-"`
 
 	// Strategy is for unordered groups, and is carried and kept together with Extra.
-	Strategy Strategy
+	Strategy Strategy `wire:"-"`
 
 	// Match is part of what the group follows, as in [Query]. Alone it implies All.
-	Match Match
+	Match Match `wire:"optional,nil"`
 
 	// Erasures also delivers the events of type [TypeErased] that concern the streams which the
 	// group follows, whatever its types and tags. [ErasedOf] reads them.
-	Erasures bool
+	Erasures bool `wire:"optional"`
 
 	// Paused says that the group delivers nothing until it is resumed. CreateGroup and
 	// UpdateGroup ignore it.
-	Paused bool
+	Paused bool `wire:"optional"`
 
 	// BypassTypes are delivered even while their stream waits for a parked event, as a timeout should be.
 	// They are not delivered again when the stream continues. An update with nil keeps them, and one with
 	// an empty list removes them.
-	BypassTypes []string
+	BypassTypes []string `wire:"optional,nil,max=typesMax"`
 }
 
 // Strategy says which consumer of an unordered group gets an event.
@@ -166,15 +166,15 @@ type GroupInfo struct {
 	Consumers uint32
 	Delivered float64 // events per second over the last minute
 	Settled   float64 // likewise, for answers
-	Hidden    uint64  // events that were deleted, truncated or expired before the group handled them
+	Hidden    uint64  `wire:"optional"` // events that were deleted, truncated or expired before the group handled them
 
 	// Checkpoint is the position after which a new filter applies, if that is not Passed; otherwise
 	// it is 0. The group is further than Passed while an earlier event is in flight or being retried.
-	Checkpoint Position
+	Checkpoint Position `wire:"optional"`
 
 	// WaitingEvents are the events that wait for a parked one. Lag does not include them.
-	WaitingEvents    uint64
-	WaitingEstimated bool // WaitingEvents is from an earlier or incomplete count
+	WaitingEvents    uint64 `wire:"optional"`
+	WaitingEstimated bool   `wire:"optional"` // WaitingEvents is from an earlier or incomplete count
 }
 
 // ParkedEvent is an event that a group has set aside.
@@ -196,7 +196,7 @@ type ParkedSelection struct {
 	ID     ID
 	All    bool
 
-	Position Position // of one event; several streams may have an event with the same id
+	Position Position `wire:"optional"` // of one event; several streams may have an event with the same id
 }
 
 // Rewound is the effect of [Groups.Rewind].

@@ -8,11 +8,11 @@ const RedeliveryMax = 10_000
 // Redelivery selects events that a consumer group delivers again. An event must be visible, and must
 // match the group's filter and every field that is set. At least one of the fields up to Where must be set.
 type Redelivery struct {
-	IDs      []ID
-	Streams  []string
-	Types    []string
-	From, To Point  // positions or moments, both inclusive
-	Where    string // a jq condition on the event's data; $event is the whole event
+	IDs      []ID     `wire:"max=RedeliveryMax"`
+	Streams  []string `wire:"max=RedeliveryMax"`
+	Types    []string `wire:"max=RedeliveryMax"`
+	From, To Point    // positions or moments, both inclusive
+	Where    string   // a jq condition on the event's data; $event is the whole event
 
 	// Through leaves out the events after a position. With that of a dry run, no event is selected that
 	// was appended since.
@@ -72,7 +72,7 @@ type Redelivered struct {
 
 	// Estimated says that the counts may be too high. The group is a persistent subscription of a
 	// KurrentDB client, which skips the events outside its own filter when they are delivered.
-	Estimated bool
+	Estimated bool `wire:"optional"`
 }
 
 // Count returns the number of selected events.

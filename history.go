@@ -24,23 +24,23 @@ type StateQuery struct {
 	// Occurred compares At, which must be a moment, with when events occurred instead of when they were
 	// recorded. The events that had occurred are folded in the order of the stream. Only
 	// [History.State] supports it.
-	Occurred bool
+	Occurred bool `wire:"optional"`
 
-	Consistency Consistency
+	Consistency Consistency `wire:"3"`
 }
 
 // StreamState is the state of a stream at a point in its past.
 type StreamState struct {
 	Stream string
 	Fold   string
-	State  []byte // JSON
+	State  []byte `wire:"10"` // JSON
 
 	// Of the last event that is in the state. If there is none, Empty is set and
 	// the state is the fold's initial one.
 	Revision Revision
 	Position Position
 	Time     time.Time
-	Empty    bool
+	Empty    bool `wire:"9"`
 
 	Begun   Revision // the stream's first revision, or the first one since it was last deleted
 	Past    Position // the position that the query meant; no later event is in the state
@@ -49,10 +49,10 @@ type StreamState struct {
 
 	// Rounded says that a rule or an upcaster has lost digits at one of the events, as in 10 / 3. The
 	// mark stays for all later states. Definitions with binary numbers never set it.
-	Rounded bool
+	Rounded bool `wire:"optional"`
 
 	// Warnings say why the state of a query with Occurred may differ from what was true then.
-	Warnings []string
+	Warnings []string `wire:"-,optional,max=16"`
 }
 
 // DiffQuery asks what changed between two points in a stream's past. Either
@@ -76,8 +76,8 @@ type StateDiff struct {
 type PatchOperation struct {
 	Op   string // "add", "remove" or "replace"
 	Path string // JSON Pointer (RFC 6901)
-	Was  []byte // the value before; nil for add
-	Is   []byte // the value after; nil for remove
+	Was  []byte `wire:"nil"` // the value before; nil for add
+	Is   []byte `wire:"nil"` // the value after; nil for remove
 }
 
 // BlameQuery asks which events gave the fields of a state their values.
@@ -111,7 +111,7 @@ type EventInfo struct {
 
 	// ClaimedActor is the member "actor" of the event's metadata, which its writer can
 	// set to anything. It is "" if there is none, or if it names the authenticated user.
-	ClaimedActor string
+	ClaimedActor string `wire:"optional"`
 }
 
 // BisectQuery asks for the first event after which a condition on the state
@@ -128,8 +128,8 @@ type Bisected struct {
 
 	Found    bool
 	Event    *EventInfo // the first event after which the condition holds
-	HasState []byte     // the state after it
-	Had      []byte     // the state before it; nil if AtStart is set
+	HasState []byte     `wire:"nil"` // the state after it
+	Had      []byte     `wire:"nil"` // the state before it; nil if AtStart is set
 
 	AtStart bool // the condition already holds after the first visible event, which is then Event
 	AtEnd   bool // the condition holds after the last event
@@ -143,7 +143,7 @@ type Bisected struct {
 
 	// Skipped counts the first visible events that were left out, because their states would lack
 	// hidden events that a later snapshot covers. AtStart then speaks of the next event.
-	Skipped uint64
+	Skipped uint64 `wire:"optional"`
 }
 
 // Doubtful reports whether the condition changed more than once, so that Event

@@ -138,11 +138,11 @@ type StreamQuery struct {
 	Limit    uint64 // 0: no limit
 	Bound    Point  // list the streams as of this point; zero: the head
 	System   bool   // also names that begin with '$'
-	Bytes    bool   // also compute StreamInfo.Bytes, which reads every visible event
+	Bytes    bool   `wire:"8,optional"` // also compute StreamInfo.Bytes, which reads every visible event
 
-	Consistency Consistency
+	Consistency Consistency `wire:"6"`
 
-	Match *Match // only streams with a visible event that matches; nil: all
+	Match *Match `wire:"9,optional"` // only streams with a visible event that matches; nil: all
 }
 
 // Check returns an error if the query itself is invalid. It is an *Error of

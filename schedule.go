@@ -78,19 +78,19 @@ type ScheduleInfo struct {
 	Due      time.Time
 	Position Position // of its last change; if it has fired, of its last event
 	Actor    string   // who set it; its events are appended as this user
-	Streams  []string // that it appends to, sorted
+	Streams  []string `wire:"max=writesMax"` // that it appends to, sorted
 	Events   int      // the number that it appends
-	Reason   *Error   // why it was skipped or has failed: Kind and Message
-	Writes   []Write  // nil in lists, and once a scavenge has erased them
+	Reason   *Error   `wire:"only=Kind Message"` // why it was skipped or has failed: Kind and Message
+	Writes   []Write  `wire:"-"`                 // nil in lists, and once a scavenge has erased them
 
 	// Withheld says that Writes lacks events or conditions that the caller may not read. Such
 	// writes must not be used to set the schedule again.
-	Withheld bool
+	Withheld bool `wire:"-"`
 
 	// A recurring schedule is pending between its firings, and Due is its next occurrence.
-	Recurrence Recurrence
-	Fired      uint64    // the number of firings, including those of the schedules that it has replaced
-	LastDue    time.Time // the latest occurrence for which it has fired
+	Recurrence Recurrence `wire:"optional"`
+	Fired      uint64     // the number of firings, including those of the schedules that it has replaced
+	LastDue    time.Time  // the latest occurrence for which it has fired
 }
 
 // DeletedSinceSet returns the reason of a schedule that is skipped because one of its
@@ -313,8 +313,8 @@ func hasDrafts(w Write) bool { return len(w.Drafts) > 0 }
 // as it is afterwards. For a cancellation, State is ScheduleCancelled, or ScheduleNone,
 // or says what came first, such as ScheduleFired.
 type ScheduleResult struct {
-	Key      string
-	ID       ID // of the setting
+	Key      string `wire:"-"`
+	ID       ID     // of the setting
 	State    ScheduleState
 	Due      time.Time
 	Position Position // of its last change; if it has fired, of its last event
@@ -322,11 +322,11 @@ type ScheduleResult struct {
 	Repeated bool     // the operation was made before; the result is about the schedule that it found then
 
 	// Doomed says why the schedule that was set will be skipped, if that is already certain.
-	Doomed string
+	Doomed string `wire:"optional"`
 
 	// Warning says what else the caller may not expect of the schedule that was set: that new times add
 	// or drop a firing, that it leaves out short months, or that a fold is certain to refuse its events.
-	Warning string
+	Warning string `wire:"optional"`
 }
 
 // ScheduleIDReused returns the error for an operation with the id of a different one.
@@ -348,12 +348,12 @@ func (r *ScheduleResult) NotPending() *Error {
 // the order in which they fire. Others are sorted by position, so a caller follows
 // failures by asking again with After.
 type ScheduleQuery struct {
-	State  ScheduleState // zero: pending
-	Prefix string        // of the keys
-	DueBy  time.Time     // only those that are due at or before this moment; zero: all
-	ByKey  bool          // sort by key instead
-	After  ScheduleCursor
-	Limit  uint64 // 0: none
+	State  ScheduleState  // zero: pending
+	Prefix string         // of the keys
+	DueBy  time.Time      // only those that are due at or before this moment; zero: all
+	ByKey  bool           // sort by key instead
+	After  ScheduleCursor `wire:"inline"`
+	Limit  uint64         // 0: none
 
 	Consistency Consistency
 }

@@ -28,13 +28,13 @@ type Snapshot struct {
 	Version  FoldVersion
 	Revision Revision // of the last event that is in the state
 	State    []byte   // the store does not interpret it
-	Partial  bool     // the stream's first events were hidden when the state was made
-	Rounded  bool     // as in [StreamState]
+	Partial  bool     `wire:"4"`        // the stream's first events were hidden when the state was made
+	Rounded  bool     `wire:"optional"` // as in [StreamState]
 
 	// ReadAt is [Loaded.Position] of the load with which the state began. If events of the stream
 	// were erased after it, the state may hold their values, and the snapshot is not kept. Only
 	// SaveSnapshot uses it.
-	ReadAt Position
+	ReadAt Position `wire:"6,optional"`
 }
 
 // Check returns an error if the snapshot itself is invalid.

@@ -25,7 +25,7 @@ type SQLQuery struct {
 	// @name and $name, by the name without its first character. A statement uses one or the
 	// other. See [SQLValue] for their types. A json.Number is a decimal even if it is whole, so
 	// a division by it keeps the remainder.
-	Args  []any
+	Args  []any `wire:"max=SQLArgsMax"`
 	Named map[string]any
 
 	At     Point // a position or a moment; zero: now
@@ -33,7 +33,7 @@ type SQLQuery struct {
 
 	Consistency Consistency
 
-	FailOnWarning bool // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
+	FailOnWarning bool `wire:"optional"` // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
 }
 
 // SQLResult is the answer to a query.
@@ -44,12 +44,12 @@ type SQLResult struct {
 	// column's type, bool, time.Time, json.Number for a decimal, or json.RawMessage.
 	Rows [][]any
 
-	Position Position   // at which all tables were read
-	Views    []ViewUsed // sorted by name
-	Warnings []SQLWarning
+	Position Position     // at which all tables were read
+	Views    []ViewUsed   // sorted by name
+	Warnings []SQLWarning `wire:"optional"`
 
 	// Elapsed is how long the node took to answer, waiting included. It is 0 in the answers of a watch.
-	Elapsed time.Duration
+	Elapsed time.Duration `wire:"optional"`
 }
 
 // SQLWarning says why an answer may be incomplete, or not what the statement's author meant.
@@ -94,11 +94,11 @@ type Column struct {
 
 	// StaticType is the type that follows from the statement alone, whatever rows it finds;
 	// "": none is evident. Only the columns of an answer have one.
-	StaticType ColumnType
+	StaticType ColumnType `wire:"optional"`
 
 	// Scale is the number of places for a decimal in a format with a fixed schema, such as Parquet.
 	// It follows from the statement too, and is 0 unless StaticType is [DecimalColumn].
-	Scale int
+	Scale int `wire:"optional"`
 }
 
 // The scales of decimals. Other databases have 38 digits and add the scales of factors, so they can

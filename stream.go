@@ -129,8 +129,8 @@ func (s LifeState) String() string {
 // StreamInfo describes a stream as of a position.
 type StreamInfo struct {
 	Name     string
-	State    LifeState
-	Position Position // the description is as of this position
+	State    LifeState `wire:"required,max=3"`
+	Position Position  // the description is as of this position
 
 	Revision      Revision // the last one assigned, whether visible or not
 	FirstRevision Revision // the first visible one; only meaningful if Events > 0
@@ -141,11 +141,11 @@ type StreamInfo struct {
 
 	MaxAge   time.Duration // the stream's own limits; 0: none
 	MaxCount uint64
-	Metadata []byte // as set last; nil: none
+	Metadata []byte `wire:"nil"` // as set last; nil: none
 
 	Open bool // the point was a moment, and events with a time up to it may still be appended
 
-	Expires bool // it has limits: its own, or those of its category
+	Expires bool `wire:"optional"` // it has limits: its own, or those of its category
 }
 
 // CheckBlanks returns an error if a name begins or ends with a blank, as copies from

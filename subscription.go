@@ -22,7 +22,7 @@ type Mark struct {
 	// Stream and Actor are set where Kind is LifeMark or ErasureMark.
 	Stream string  // the stream that changed
 	Life   Life    // only in a LifeMark
-	Erased *Erased // only in an ErasureMark
+	Erased *Erased `wire:"7,optional"` // only in an ErasureMark
 
 	// Time is that of the event at At, even if that event is hidden or not selected. It is zero at
 	// position 0.

@@ -267,7 +267,7 @@ type Caller struct {
 	Admin  bool      // it may do everything
 	Roles  []string  // built-in and named ones
 	Rights Rights    // those that it has on at least some streams
-	Rules  Rules     // its own and those of its roles; none for an admin
+	Rules  Rules     `wire:"inline"` // its own and those of its roles; none for an admin
 	Until  time.Time // when the user or its proof expires; zero: never
 }
 

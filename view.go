@@ -63,21 +63,22 @@ type View struct {
 	Building *ViewBuild // the version that will answer next; nil: there is none
 	Trouble  string     // why the view makes no progress on this node; "": it does
 
-	Partial, Keyless uint64 // see [ViewGaps]
-	FirstKeyless     string
-	FirstTruncated   string
-	Outdated         bool
-	Rounded          bool
+	Partial        uint64 `wire:"11.0"` // see [ViewGaps]
+	Keyless        uint64 `wire:"11.1"`
+	FirstKeyless   string `wire:"11.2"`
+	FirstTruncated string `wire:"14,optional"`
+	Outdated       bool   `wire:"11.3"`
+	Rounded        bool   `wire:"11.4,optional"`
 
 	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
 	// is being built. It is 0 if the node has not begun to build it.
-	Bytes uint64
+	Bytes uint64 `wire:"optional"`
 
-	Retention time.Duration // how long it keeps earlier versions; 0: for ever, if it has a History
+	Retention time.Duration `wire:"optional"` // how long it keeps earlier versions; 0: for ever, if it has a History
 
 	// Refolding says that it is folding rows again whose events were deleted or erased, or have expired.
 	// Its queries wait meanwhile.
-	Refolding bool
+	Refolding bool `wire:"optional"`
 }
 
 // Gaps returns what the view lacks.
@@ -133,11 +134,12 @@ type ViewCheck struct {
 	EventsPerSecond uint64
 	Warnings        []string
 
-	Partial, Keyless uint64 // see [ViewGaps]; Warnings has them in words
+	Partial uint64 `wire:"10.0"` // see [ViewGaps]; Warnings has them in words
+	Keyless uint64 `wire:"10.1"`
 
-	EstimatedBytes uint64 // what [View.Bytes] would be; extrapolated unless Complete
+	EstimatedBytes uint64 `wire:"optional"` // what [View.Bytes] would be; extrapolated unless Complete
 
-	Notes []string // advice that, unlike Warnings, does not point to a likely mistake
+	Notes []string `wire:"optional"` // advice that, unlike Warnings, does not point to a likely mistake
 }
 
 // ViewGaps counts what makes a view incomplete.

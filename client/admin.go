@@ -52,7 +52,7 @@ func (c *Client) ForcePromoteNode(ctx context.Context, node string) error {
 // Transfer hands the leadership to a node, or for "" to one that the leader
 // chooses.
 func (c *Client) Transfer(ctx context.Context, node string) error {
-	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindTransfer, Node: node})
+	return c.do(ctx, &request{}, &wire.Transfer{Node: node})
 }
 
 // Dismiss clears the move and the warnings that the status shows about a node, such as that a copy
@@ -142,7 +142,7 @@ func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, d
 // withProgress makes one attempt at a long call. It returns the first message
 // that is not a Progress, and whether the request was sent.
 func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64)) (_ wire.Message, sent bool, err error) {
-	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil))
+	f, err := t.begin(ctx, m.Kind(), wire.AppendBody(nil, m))
 	if err != nil {
 		return nil, false, err
 	}

@@ -20,7 +20,7 @@ func ask[A any, P pointerTo[A]](ctx context.Context, c *Client, r *request, m wi
 	if err := ctx.Err(); err != nil {
 		return none, err
 	}
-	r.kind, r.body = m.Kind(), m.AppendBody(nil)
+	r.kind, r.body = m.Kind(), wire.AppendBody(nil, m)
 	got, err := c.call(ctx, r)
 	if err != nil {
 		return none, err

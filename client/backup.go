@@ -49,8 +49,8 @@ func (c *Client) backup(ctx context.Context, address, object string, o BackupOpt
 	if o.Progress == nil {
 		o.Progress = func(uint64) {}
 	}
-	m := wire.Backup{Held: o.Held, Rate: o.Rate, Local: o.Local, Credit: c.o.credit(wire.KindBackup), KnowsArchive: true, Object: object}
-	body := m.AppendBody(nil)
+	m := wire.Backup{Held: o.Held, Rate: o.Rate, Local: o.Local, Credit: c.o.credit(wire.KindBackup), Object: &object}
+	body := wire.AppendBody(nil, &m)
 	for {
 		f, bytes, err := beginBackup(ctx, &t, body, o.Progress)
 		if err == nil {

@@ -133,7 +133,7 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	if err := t.checkVersion(ctx, r); err != nil {
 		return nil, false, err
 	}
-	if err := conn.fits(len(r.body)); err != nil {
+	if err := conn.checkRequest(r.kind, r.body); err != nil {
 		return nil, false, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: t.deadline, leader: !t.local && t.pinned == ""}
@@ -147,7 +147,7 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 func (c *conn) probe(ctx context.Context, question wire.Message) (wire.Message, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.client.o.KeepAlive)
 	defer cancel()
-	m, _, err := c.roundTrip(ctx, &request{kind: question.Kind(), body: question.AppendBody(nil)}, &waiter{answer: make(chan answer, 1)})
+	m, _, err := c.roundTrip(ctx, &request{kind: question.Kind(), body: wire.AppendBody(nil, question)}, &waiter{answer: make(chan answer, 1)})
 	return m, err
 }
 

@@ -122,10 +122,13 @@ func (c *conn) retire() {
 
 var errLeft = firn.Errorf(firn.ErrUnavailable, "the node is stopping")
 
-// fits returns an error if a body exceeds the node's limit. Sending it would
-// end the connection, and all calls on it.
-func (c *conn) fits(bodyBytes int) error {
-	return c.welcome.Limits.CheckFrame(wire.Header{BodyBytes: bodyBytes})
+// checkRequest returns an error if the node would ignore a part of a request, or if the request
+// exceeds the node's limit. Sending that would end the connection, and all calls on it.
+func (c *conn) checkRequest(k wire.Kind, body []byte) error {
+	if err := c.welcome.Limits.CheckFrame(wire.Header{Kind: k, BodyBytes: len(body)}); err != nil {
+		return err
+	}
+	return c.welcome.Version.CheckRequest(k, body)
 }
 
 // send sends a frame of a call. body is the encoded message.
@@ -144,7 +147,7 @@ func (c *conn) send(ctx context.Context, k wire.Kind, id uint64, body []byte) er
 func (c *conn) notify(id uint64, m wire.Message) {
 	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
 	defer cancel()
-	c.out.Send(ctx, wire.FrameOf(id, m))
+	c.out.Send(ctx, c.welcome.Version.FrameOf(id, m))
 }
 
 // abandon cancels a call whose answer is no longer needed.

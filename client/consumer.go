@@ -27,7 +27,7 @@ func (c *Client) Consume(ctx context.Context, name string, inFlight uint32) (fir
 	}
 	consumer := &consumer{client: c, group: name, tries: c.newTries(false, "")}
 	consumer.tries.follows = true
-	consumer.body = (&wire.Consume{Group: name, InFlight: inFlight, Credit: c.o.credit(wire.KindConsume)}).AppendBody(nil)
+	consumer.body = wire.AppendBody(nil, &wire.Consume{Group: name, InFlight: inFlight, Credit: c.o.credit(wire.KindConsume)})
 	consumer.ctx, consumer.close = context.WithCancel(c.ctx)
 	if err := consumer.join(ctx); err != nil {
 		consumer.close()
@@ -251,8 +251,8 @@ func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlemen
 
 // exchange sends a Settle and returns the answer, or nil if the connection has ended.
 func (c *consumer) exchange(ctx context.Context, f *flow, m *wire.Settle) (wire.Message, error) {
-	body := m.AppendBody(nil)
-	if err := f.conn.fits(len(body)); err != nil {
+	body := wire.AppendBody(nil, m)
+	if err := f.conn.checkRequest(wire.KindSettle, body); err != nil {
 		return nil, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: time.Now().Add(c.client.o.Timeout), leader: true}

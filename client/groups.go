@@ -115,12 +115,12 @@ func (c *Client) Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedE
 
 // Replay delivers parked events again; see [firn.Groups].
 func (c *Client) Replay(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	return c.counted(ctx, &wire.Unpark{Group: name, Which: which})
+	return c.counted(ctx, &wire.Unpark{Group: name, What: wire.UnparkReplay, Which: which})
 }
 
 // Drop gives up parked events; see [firn.Groups].
 func (c *Client) Drop(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	return c.counted(ctx, &wire.Unpark{Group: name, Drop: true, Which: which})
+	return c.counted(ctx, &wire.Unpark{Group: name, What: wire.UnparkDrop, Which: which})
 }
 
 // Redeliver makes a group deliver the selected events again, handled or not, as replays. It stores all

@@ -89,7 +89,7 @@ func (c *conn) handshake(ctx context.Context, name string) error {
 	c.in = bufio.NewReaderSize(hearing{c, socket.NewReader(c.nc)}, readBytes)
 	expected := c.client.likelyCluster()
 	hello := wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{
-		VersionMin: wire.ProtocolVersion, VersionMax: wire.ProtocolVersion,
+		VersionMin: wire.ProtocolVersionMin, VersionMax: wire.ProtocolVersion,
 		Token: c.token, Client: name, Cluster: expected,
 	})
 	asked := time.Now()
@@ -127,8 +127,8 @@ func (c *conn) handshake(ctx context.Context, name string) error {
 		}
 		return m.Err
 	case *wire.Welcome:
-		if m.Version != wire.ProtocolVersion {
-			return firn.Errorf(firn.ErrUnsupported, "the node chose protocol version %d; this client speaks %d", m.Version, wire.ProtocolVersion)
+		if m.Version < wire.ProtocolVersionMin || m.Version > wire.ProtocolVersion {
+			return firn.Errorf(firn.ErrUnsupported, "the node chose protocol version %d; this client supports %d to %d", m.Version, wire.ProtocolVersionMin, wire.ProtocolVersion)
 		}
 		c.welcome, c.reach = *m, o.reach(time.Since(asked))
 		c.store.Store(&store{m.Cluster, m.History})

@@ -219,7 +219,7 @@ func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte) (*flow, err
 	if err := t.checkVersion(ctx, r); err != nil {
 		return nil, err
 	}
-	if err := conn.fits(len(body)); err != nil {
+	if err := conn.checkRequest(k, body); err != nil {
 		return nil, err
 	}
 	f := &flow{conn: conn, in: newInbox(t.client.o.window(k), k.Operation().Answer), room: int(t.client.o.credit(k))}

@@ -86,7 +86,7 @@ func (l list[L, T]) each(ctx context.Context, c *Client) iter.Seq2[T, error] {
 
 // once makes one attempt. It returns nil at the end of the list, or when take returns false.
 func (l list[L, T]) once(ctx context.Context, t *tries, question wire.Message, take func(T) bool) error {
-	f, err := t.begin(ctx, question.Kind(), question.AppendBody(nil))
+	f, err := t.begin(ctx, question.Kind(), wire.AppendBody(nil, question))
 	if err != nil {
 		return err
 	}

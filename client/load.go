@@ -44,7 +44,7 @@ func (c *Client) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error
 
 func (c *Client) beginLoad(ctx context.Context, t *tries, q *firn.LoadQuery) (*flow, *wire.Loaded, error) {
 	m := wire.Load{Query: *q, Credit: c.o.credit(wire.KindLoad)}
-	f, err := t.begin(ctx, wire.KindLoad, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindLoad, wire.AppendBody(nil, &m))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -147,7 +147,7 @@ func (d *decoder) decode(stream string, record []byte) (firn.Event, error) {
 func (r *reading) attempt(ctx context.Context, t *tries) (over bool, err error) {
 	m := wire.Read{Query: r.query, Credit: t.client.o.credit(wire.KindRead)}
 	r.overlap.rewind(&m.Query)
-	f, err := t.begin(ctx, wire.KindRead, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindRead, wire.AppendBody(nil, &m))
 	if err != nil {
 		return false, err
 	}

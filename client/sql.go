@@ -17,7 +17,7 @@ func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, erro
 	if err := q.Check(); err != nil {
 		return firn.SQLResult{}, err
 	}
-	body := (&wire.SQL{Query: q}).AppendBody(nil)
+	body := wire.AppendBody(nil, &wire.SQL{Query: q})
 	return askViews(ctx, c.newViewTries(q.Consistency, ""), func(t *tries) (firn.SQLResult, error) {
 		f, err := t.begin(ctx, wire.KindSQL, body)
 		if err != nil {
@@ -100,7 +100,7 @@ func (w *watching) attempt(ctx context.Context) error {
 	}
 	m := wire.WatchSQL{Query: w.query, Credit: t.client.o.credit(wire.KindWatchSQL)}
 	m.Query.Consistency = t.consistency
-	f, err := t.begin(ctx, wire.KindWatchSQL, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindWatchSQL, wire.AppendBody(nil, &m))
 	if err != nil {
 		return err
 	}
@@ -130,6 +130,6 @@ func (w *watching) advance(result firn.SQLResult) bool {
 	}
 	w.position, result.Position = result.Position, 0
 	before := w.sum
-	w.sum = sha256.Sum256((&wire.SQLAnswer{Result: result}).AppendBody(nil))
+	w.sum = sha256.Sum256(wire.AppendBody(nil, &wire.SQLAnswer{Result: result}))
 	return w.sum != before
 }

@@ -77,7 +77,7 @@ type subscribing struct {
 // subscription is finished.
 func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err error) {
 	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe), Erasures: true}
-	f, err := t.begin(ctx, wire.KindSubscribe, m.AppendBody(nil))
+	f, err := t.begin(ctx, wire.KindSubscribe, wire.AppendBody(nil, &m))
 	if err != nil {
 		return false, err
 	}

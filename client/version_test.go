@@ -134,7 +134,7 @@ func TestANewClusterIsUnavailableUntilItHasAVersion(t *testing.T) {
 // Such a node allows the removal that lets its cluster reach the version.
 func TestANodeOfThisReleaseChecksItsOwnVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		if err := dialVersioned(t, nodeAt(command.VersionMin-1, wire.Features()...)).RemoveNode(t.Context(), "c"); err != nil {
+		if err := dialVersioned(t, nodeAt(command.VersionMin-1, wire.Version(1).Features()...)).RemoveNode(t.Context(), "c"); err != nil {
 			t.Error(err)
 		}
 	})

@@ -42,7 +42,7 @@ func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.S
 // feedPage asks the node at address first, if there is one, and notes there which has answered.
 // Likewise for the store. Its cluster must not change. Its history may: the page then has Start set.
 func (c *Client) feedPage(ctx context.Context, m *wire.ViewFeed, address *string, began *store) (wire.FeedPage, error) {
-	r := &request{kind: m.Kind(), body: m.AppendBody(nil)}
+	r := &request{kind: m.Kind(), body: wire.AppendBody(nil, m)}
 	attempt := func(t *tries) (none wire.FeedPage, _ error) {
 		t.began = *began
 		if t.pinned == "" { // only then does the call check that the node has the client's history

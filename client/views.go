@@ -70,7 +70,7 @@ func (c *Client) SuggestView(ctx context.Context, category string) ([]byte, erro
 
 // askAboutViews is like [ask], with the retries of [viewTries].
 func askAboutViews[A any, P pointerTo[A]](ctx context.Context, c *Client, m wire.Message) (A, error) {
-	r := &request{kind: m.Kind(), body: m.AppendBody(nil)}
+	r := &request{kind: m.Kind(), body: wire.AppendBody(nil, m)}
 	return askViews(ctx, c.newViewTries(firn.Consistency{}, ""), func(t *tries) (none A, _ error) {
 		got, _, err := c.once(ctx, t, r)
 		if err != nil {

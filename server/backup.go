@@ -21,7 +21,7 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	if err != nil {
 		return 0, nil, err
 	}
-	if m.Object != "" {
+	if m.Object != nil && *m.Object != "" {
 		return h.archivedObject(ctx, r, m)
 	}
 	held := make(map[[sha256.Size]byte]int64, len(m.Held))
@@ -33,7 +33,7 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	if err != nil {
 		return 0, nil, err
 	}
-	if out.hasArchive && !m.KnowsArchive {
+	if out.hasArchive && m.Object == nil {
 		_ = out.Close()
 		return 0, nil, firn.Errorf(firn.ErrUnsupported, "the store has archived layers, which this client would leave out of its backup; use the nodes' release")
 	}

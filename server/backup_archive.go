@@ -71,7 +71,7 @@ func (n *Node) archivedObject(ctx context.Context, r *replica, m *wire.Backup) (
 		return 0, nil, firn.Errorf(firn.ErrInvalid, "the store has archived layers, and the node has no bucket; start it with --bucket")
 	}
 	objects := r.engine.ArchivedObjects()
-	if i := slices.IndexFunc(objects, func(o command.Object) bool { return o.Name == m.Object }); i >= 0 {
+	if i := slices.IndexFunc(objects, func(o command.Object) bool { return o.Name == *m.Object }); i >= 0 {
 		size = uint64(objects[i].Bytes)
 		// Later backups share the copy, so it must not be that of a damaged object.
 		if err := r.engine.CheckObject(ctx, &command.Archive{Layer: uint32(i), Object: objects[i]}); err != nil {
@@ -79,10 +79,10 @@ func (n *Node) archivedObject(ctx context.Context, r *replica, m *wire.Backup) (
 		}
 	} else if retired, err := r.engine.RetiredObjects(); err != nil {
 		return 0, nil, err
-	} else if !slices.ContainsFunc(retired, func(o engine.RetiredObject) bool { return o.Name == m.Object }) {
-		return 0, nil, firn.Errorf(firn.ErrNotFound, "the archive has no object %.200q; if it was replaced during the backup, take that again", m.Object)
+	} else if !slices.ContainsFunc(retired, func(o engine.RetiredObject) bool { return o.Name == *m.Object }) {
+		return 0, nil, firn.Errorf(firn.ErrNotFound, "the archive has no object %.200q; if it was replaced during the backup, take that again", *m.Object)
 	}
-	if object, err = b.Get(ctx, m.Object); err != nil {
+	if object, err = b.Get(ctx, *m.Object); err != nil {
 		return 0, nil, err
 	}
 	return size, &pacedObject{object, sleep.Pace{Context: ctx, Rate: m.Rate}}, nil

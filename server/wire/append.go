@@ -14,23 +14,23 @@ import (
 // Append appends events atomically; the answer is Appended. Each record is the
 // client part of a record, as package record encodes it.
 //
-//	[writes array of write, command or nil]
+//	[writes array of write; command or nil]
 type Append struct {
 	Writes  []Write
-	Command *firn.Command // needs FeatureCommands if it is required, or there are no writes
+	Command *firn.Command
 }
 
 // Write is the part of an append for one stream. Without records it is only a
 // condition.
 //
-//	write = [stream str, expectation, records array of bin, condition or nil, change or nil]
+//	write = [stream str, expectation, records array of bin; condition or nil; change or nil]
 type Write struct {
 	Stream  string
 	Expect  firn.Expectation
 	Records [][]byte
 
-	Condition *firn.Condition // instead of the other fields; needs FeatureTags
-	Schedule  *ScheduleOp     // likewise; needs FeatureSchedules
+	Condition *firn.Condition // instead of the other fields
+	Schedule  *ScheduleOp     // likewise
 }
 
 const (
@@ -49,16 +49,11 @@ const (
 
 func (*Append) Kind() Kind { return KindAppend }
 
-func (m *Append) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Append) fields(c *codec) {
-	later := c.beginWith(1, oneIf(m.Command != nil))
+	outer := c.begin(length(1, m.Command != nil))
 	c.writes(&m.Writes)
-	if later > 0 {
-		orNil(c, &m.Command, c.command)
-		later--
-	}
-	c.end(later)
+	orNil(c, &m.Command, c.command)
+	c.end(outer)
 }
 
 // appendRoom is how much more an append may hold, together with its schedules.
@@ -71,26 +66,20 @@ func (c *codec) writes(writes *[]Write) { c.writesIn(writes, newAppendRoom(), fa
 // writesIn is the writes of an append, or if scheduled is set, of a schedule.
 func (c *codec) writesIn(writes *[]Write, room *appendRoom, scheduled bool) {
 	list(c, writes, min(room.writes, writesMax), func(w *Write) {
-		later := c.beginWith(3, max(oneIf(w.Condition != nil), 2*oneIf(w.Schedule != nil)))
+		outer := c.begin(length(3, w.Condition != nil, w.Schedule != nil))
 		c.string(&w.Stream)
 		c.expectation(&w.Expect)
 		list(c, &w.Records, room.records, c.bin)
 		room.writes, room.records = room.writes-1, room.records-len(w.Records)
-		if later > 0 {
-			orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &room.names) })
-			later--
-		}
-		if later > 0 {
-			orNil(c, &w.Schedule, func(op *ScheduleOp) {
-				if c.reading && (scheduled || w.Stream != "" || w.Expect != firn.Any || len(w.Records) > 0 || w.Condition != nil) {
-					c.fail("schedules: one is inside another, or shares its write")
-					return
-				}
-				c.scheduleOp(op, room)
-			})
-			later--
-		}
-		c.end(later)
+		orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &room.names) })
+		orNil(c, &w.Schedule, func(op *ScheduleOp) {
+			if c.reading && (scheduled || w.Stream != "" || w.Expect != firn.Any || len(w.Records) > 0 || w.Condition != nil) {
+				c.fail("schedules: one is inside another, or shares its write")
+				return
+			}
+			c.scheduleOp(op, room)
+		})
+		c.end(outer)
 	})
 }
 
@@ -133,10 +122,8 @@ func CheckWrites(writes []Write) error {
 // request, so only the numbers are sent: one entry for each write with records,
 // in order.
 //
-//	[writes array of written, position uint, time, repeated bool, hidden bool, schedules array of result,
+//	[writes array of written, position uint, time, repeated bool; hidden bool; schedules array of schedule result;
 //	 last unchecked str]
-//
-// The last three fields are left out from the end while they are zero.
 type Appended struct {
 	Writes   []WrittenAt
 	Position firn.Position
@@ -159,34 +146,25 @@ type WrittenAt struct {
 
 func (*Appended) Kind() Kind { return KindAppended }
 
-func (m *Appended) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Appended) fields(c *codec) {
-	later := c.beginWith(4, max(oneIf(m.Hidden), 2*oneIf(len(m.Schedules) > 0), 3*oneIf(m.LastUnchecked != "")))
+	outer := c.begin(length(4, m.Hidden, len(m.Schedules) > 0, m.LastUnchecked != ""))
 	list(c, &m.Writes, writesMax, func(w *WrittenAt) {
-		later := c.begin(4)
+		outer := c.begin(4)
 		c.revision(&w.FirstRevision)
 		c.revision(&w.LastRevision)
 		c.position(&w.FirstPosition)
 		c.position(&w.LastPosition)
-		c.end(later)
+		c.end(outer)
 	})
 	c.position(&m.Position)
 	c.time(&m.Time)
 	c.bool(&m.Repeated)
-	if later > 0 {
+	if c.left > 0 {
 		c.bool(&m.Hidden)
-		later--
-	}
-	if later > 0 {
-		list(c, &m.Schedules, firn.ScheduleOpsMax, c.scheduleResult)
-		later--
-	}
-	if later > 0 {
+		list(c, &m.Schedules, firn.ScheduleOpsMax, func(r *firn.ScheduleResult) { c.tagged(r) })
 		c.string(&m.LastUnchecked)
-		later--
 	}
-	c.end(later)
+	c.end(outer)
 }
 
 // AppendWriter writes the body of an Append directly from drafts. Call Write
@@ -201,7 +179,7 @@ func BeginAppend(dst []byte, writes int) AppendWriter {
 
 // BeginAppendAt is like BeginAppend, for an AppendAt.
 func BeginAppendAt(dst []byte, at time.Time, writes int) AppendWriter {
-	c := codec{out: appendArray(dst, 2)}
+	c := writer(appendArray(dst, 2))
 	c.time(&at)
 	return AppendWriter{appendArray(c.out, writes)}
 }
@@ -215,8 +193,8 @@ func (w *AppendWriter) Write(stream string, expect firn.Expectation, records int
 
 // Condition adds a write that is a condition.
 func (w *AppendWriter) Condition(v *firn.Condition) {
-	c := codec{out: appendString(appendArray(w.Buf, 4), "")}
-	c.out = appendArray(appendExpectation(c.out, firn.Any), 0)
+	w.Buf = appendString(appendArray(w.Buf, 4), "")
+	c := writer(appendArray(appendExpectation(w.Buf, firn.Any), 0))
 	c.condition(v, new(namesMax))
 	w.Buf = c.out
 }
@@ -245,11 +223,9 @@ type AppendAt struct {
 
 func (*AppendAt) Kind() Kind { return KindAppendAt }
 
-func (m *AppendAt) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *AppendAt) fields(c *codec) {
-	later := c.begin(2)
+	outer := c.begin(2)
 	c.time(&m.Time)
 	c.writes(&m.Writes)
-	c.end(later)
+	c.end(outer)
 }

@@ -12,18 +12,16 @@ type AppendHistory struct {
 
 func (*AppendHistory) Kind() Kind { return KindAppendHistory }
 
-func (m *AppendHistory) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *AppendHistory) fields(c *codec) {
-	later := c.begin(2)
+	outer := c.begin(2)
 	list(c, &m.Times, writesMax, c.time)
 	c.writes(&m.Writes)
-	c.end(later)
+	c.end(outer)
 }
 
 // BeginAppendHistory is like BeginAppend, for an AppendHistory.
 func BeginAppendHistory(dst []byte, times []time.Time, writes int) AppendWriter {
-	c := codec{out: appendArray(dst, 2)}
+	c := writer(appendArray(dst, 2))
 	list(&c, &times, writesMax, c.time)
 	return AppendWriter{appendArray(c.out, writes)}
 }

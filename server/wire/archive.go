@@ -2,9 +2,6 @@ package wire
 
 import "github.com/firndb/firn"
 
-// FeatureArchive says that a node knows VerifyArchive.
-const FeatureArchive = "archive"
-
 // The states of an archive, by the settings of the node that answers.
 const (
 	ArchiveOn   = "on"   // old layers move to the bucket
@@ -13,10 +10,6 @@ const (
 )
 
 // ArchiveStatus says which layers are in the bucket, and what the answering node has on its disk.
-//
-//	archive = [state str, layers uint, through uint, bytes uint, local layers uint, local bytes uint,
-//	           cached bytes uint, cache bytes max uint, retired uint, trouble str, holds array of id,
-//	           copying uint]
 type ArchiveStatus struct {
 	State   string
 	Layers  uint64        // archived
@@ -33,21 +26,4 @@ type ArchiveStatus struct {
 
 	Holds   []firn.ID // restored histories for whose sake no object is deleted
 	Copying uint64    // layers whose objects are still those of the history before a restore
-}
-
-func (c *codec) archiveStatus(a *ArchiveStatus) {
-	later := c.begin(12)
-	c.string(&a.State)
-	c.uint(&a.Layers)
-	c.position(&a.Through)
-	c.uint(&a.Bytes)
-	c.uint(&a.LocalLayers)
-	c.uint(&a.LocalBytes)
-	c.uint(&a.CachedBytes)
-	c.uint(&a.CacheBytesMax)
-	c.uint(&a.Retired)
-	c.string(&a.Trouble)
-	list(c, &a.Holds, anyNumber, c.id)
-	c.uint(&a.Copying)
-	c.end(later)
 }

@@ -25,7 +25,7 @@ func BenchmarkWriteAppend(b *testing.B) {
 
 func BenchmarkReadAppend(b *testing.B) {
 	one := record.AppendDraft(nil, &firn.Draft{ID: someID, Type: "Measured", Data: make([]byte, 256)})
-	body := (&wire.Append{Writes: []wire.Write{{Stream: "stream-17", Records: [][]byte{one}}}}).AppendBody(nil)
+	body := wire.AppendBody(nil, &wire.Append{Writes: []wire.Write{{Stream: "stream-17", Records: [][]byte{one}}}})
 	b.ReportAllocs()
 	for b.Loop() {
 		var m wire.Append
@@ -52,7 +52,7 @@ func BenchmarkWriteAppended(b *testing.B) {
 }
 
 func BenchmarkReadAppended(b *testing.B) {
-	body := someAppended().AppendBody(nil)
+	body := wire.AppendBody(nil, someAppended())
 	b.ReportAllocs()
 	for b.Loop() {
 		var m wire.Appended

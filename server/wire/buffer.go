@@ -52,8 +52,8 @@ func (b *Buffer) Free() {
 }
 
 // FrameOf returns a complete frame in a Buffer.
-func FrameOf(call uint64, m Message) *Buffer {
+func (v Version) FrameOf(call uint64, m Message) *Buffer {
 	b := NewBuffer(SmallBytes)
-	b.B = AppendFrame(b.B, call, m)
+	b.B = v.AppendFrame(b.B, call, m)
 	return b
 }

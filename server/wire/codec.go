@@ -10,74 +10,107 @@ import (
 )
 
 // codec goes through the fields of a message in order, and either writes them or
-// reads them. So each message lists its fields once, and the two directions
-// cannot differ.
+// reads them. So the two directions cannot differ.
+//
+// A field beyond the end of its array is neither written nor read, and so stays zero.
 //
 // Several goroutines may write the same message: a field is only set if reading
 // is true.
 type codec struct {
 	reading bool
-	in      reader // if reading
-	out     []byte // otherwise: the body so far
+	left    int     // elements of the current array that are still to come
+	version Version // of the other side
+	in      reader  // if reading
+	out     []byte  // otherwise: the body so far
 }
 
 var codecs = sync.Pool{New: func() any { return new(codec) }}
 
-// appendFields appends the body of a message.
-func appendFields(dst []byte, m Message) []byte {
+// writer returns a codec that appends one value to dst.
+func writer(dst []byte) codec { return codec{left: 1, version: ProtocolVersion, out: dst} }
+
+// AppendBody appends the body of a message.
+func AppendBody(dst []byte, m Message) []byte { return Version(ProtocolVersion).appendBody(dst, m) }
+
+func (v Version) appendBody(dst []byte, m Message) []byte {
 	c := codecs.Get().(*codec)
-	c.out = dst
-	m.fields(c)
-	dst = c.out
-	*c = codec{}
+	c.left, c.version, c.out = 1, v, dst
+	c.message(m)
+	dst, c.out = c.out, nil
 	codecs.Put(c)
 	return dst
 }
 
 // ParseInto is like Parse, but parses into m, which must be of the frame's kind,
 // and empty but for lists, which are extended.
-func ParseInto(m Message, body []byte) error {
+func ParseInto(m Message, body []byte) error { return Version(ProtocolVersion).parseInto(m, body) }
+
+func (v Version) parseInto(m Message, body []byte) error {
 	c := codecs.Get().(*codec)
-	c.reading, c.in.body = true, body
-	m.fields(c)
-	failed := c.in.finish()
-	*c = codec{}
+	c.reading, c.left, c.version, c.in.body = true, 1, v, body
+	c.message(m)
+	failed, skipped := c.in.finish(), c.in.skipped
+	c.reading, c.in = false, reader{}
 	codecs.Put(c)
 	if failed != "" {
 		return firn.Errorf(firn.ErrInvalid, "the body of a %v frame (%d bytes) is malformed at its %s", m.Kind(), len(body), failed)
 	}
+	if skipped && m.Kind().isRequest() {
+		return firn.Errorf(firn.ErrUnsupported, "the %v request has a field that the node does not know, so nothing was done; upgrade the node to the client's release", m.Kind())
+	}
 	return nil
 }
 
-// begin starts an array of this many fields. Pass its result to end.
-func (c *codec) begin(fields int) (later int) { return c.beginWith(fields, 0) }
+// handWritten is a message that lists its fields itself, and has their layout in its comment.
+type handWritten interface{ fields(c *codec) }
 
-// beginWith is like begin, for an array with optional fields at its end. The
-// argument says how many of them are written. The result is how many follow:
-// these, or if the message is read, as many as the other side has sent, which can
-// be more than this release knows. Subtract those that were listed, and pass the
-// rest to end.
-func (c *codec) beginWith(fields, optional int) (later int) {
-	if c.reading {
-		return c.in.begin(fields)
+func (c *codec) message(m Message) {
+	if own, ok := m.(handWritten); ok {
+		own.fields(c)
+	} else {
+		c.tagged(m)
 	}
-	c.out = appendArray(c.out, fields+optional)
-	return optional
 }
 
-// oneIf counts an optional field.
-func oneIf(written bool) int {
-	if written {
-		return 1
+// next moves on to the next element of the current array, and reports whether there is one.
+func (c *codec) next() bool {
+	if c.left == 0 {
+		return false
 	}
-	return 0
+	c.left--
+	return true
 }
 
-// end ends an array of fields. It skips those that a later release has added.
-func (c *codec) end(later int) {
-	if c.reading {
-		c.in.end(later)
+// begin starts an array, which has n elements if it is written. Pass the result to end.
+func (c *codec) begin(n int) (outer int) {
+	if !c.next() {
+		return 0
 	}
+	outer = c.left
+	if c.reading {
+		c.left = c.in.array()
+	} else {
+		c.left, c.out = n, appendArray(c.out, n)
+	}
+	return outer
+}
+
+// end ends an array. It skips the fields that a later release has added.
+func (c *codec) end(outer int) {
+	if c.left > 0 && c.reading {
+		c.in.end(c.left)
+	}
+	c.left = outer
+}
+
+// length returns how many fields to write: the required ones, and the optional ones up to the last
+// that is set.
+func length(required int, isSet ...bool) int {
+	n := len(isSet)
+	for n > 0 && !isSet[n-1] {
+		n--
+	}
+	return required + n
 }
 
 // fail refuses the message that is being read. The words follow "malformed at
@@ -91,26 +124,25 @@ func (c *codec) fail(where string) {
 // anyNumber is the limit of lists that are limited by the size of a frame alone.
 const anyNumber = math.MaxInt
 
+const overLimit = "counts: one is over its limit"
+
 // list is an array of values of one type. A longer one than limit is refused.
 func list[T any](c *codec, items *[]T, limit int, fields func(*T)) {
+	outer := c.begin(len(*items))
 	if !c.reading {
-		c.out = appendArray(c.out, len(*items))
-		for i := range *items {
+		for i := range c.left {
 			fields(&(*items)[i])
 		}
-		return
-	}
-	n := c.in.array()
-	if n > limit {
-		c.in.fail("counts: one is over its limit")
-		return
+	} else if c.left > limit {
+		c.in.fail(overLimit)
 	}
 	// The list grows with what was read, not to the number that is announced.
-	for ; n > 0 && c.in.failed == ""; n-- {
+	for c.left > 0 && c.in.failed == "" {
 		var item T
 		*items = append(*items, item)
 		fields(&(*items)[len(*items)-1])
 	}
+	c.left = outer
 }
 
 // orNil is a value that may be missing, for which nil is written.
@@ -125,86 +157,82 @@ func orNil[T any](c *codec, v **T, fields func(*T)) {
 }
 
 // isNil writes nil if the value is missing, or reads nil if that comes next. It
-// returns whether it did.
+// returns false if the value has yet to be written or read.
 func (c *codec) isNil(missing bool) bool {
-	if c.reading {
-		return c.in.isNil()
-	}
-	if missing {
+	switch {
+	case c.left == 0:
+		return true
+	case c.reading:
+		missing = c.in.isNil()
+	case missing:
 		c.out = append(c.out, msgpcode.Nil)
 	}
-	return missing
+	return missing && c.next()
+}
+
+// scalar is a value that one function reads, and another writes.
+func scalar[T any](c *codec, v *T, read func(*reader) T, write func([]byte, T) []byte) {
+	switch {
+	case !c.next():
+	case c.reading:
+		*v = read(&c.in)
+	default:
+		c.out = write(c.out, *v)
+	}
 }
 
 func (c *codec) bool(v *bool) {
-	if c.reading {
+	switch {
+	case !c.next():
+	case c.reading:
 		*v = c.in.bool()
-	} else {
+	default:
 		c.out = appendBool(c.out, *v)
 	}
 }
 
 func (c *codec) uint(v *uint64) {
-	if c.reading {
+	switch {
+	case !c.next():
+	case c.reading:
 		*v = c.in.uint()
-	} else {
+	default:
 		c.out = appendUint(c.out, *v)
 	}
 }
 
-// limited reads an unsigned number, and refuses one above the limit.
-func (c *codec) limited(limit uint64, fault string) uint64 {
-	n := c.in.uint()
-	if n > limit {
-		c.in.fail(fault)
-		return 0
-	}
-	return n
-}
+func (c *codec) int(v *int64) { scalar(c, v, (*reader).int, appendInt) }
 
-func (c *codec) uint32(v *uint32) {
-	if c.reading {
-		*v = uint32(c.limited(math.MaxUint32, "integers: one is over 32 bits"))
-	} else {
-		c.out = appendUint(c.out, uint64(*v))
-	}
-}
-
-func (c *codec) int(v *int) {
-	if c.reading {
-		*v = int(c.limited(math.MaxInt, "count: it is too large"))
-	} else {
-		c.out = appendUint(c.out, uint64(*v))
-	}
-}
-
-// oneOf is a number from least to most. Others are refused.
-func oneOf[T ~uint8](c *codec, v *T, least, most T, fault string) {
-	if !c.reading {
-		c.out = appendUint(c.out, uint64(*v))
+// within is a number from least to most. Others are refused.
+func within[T ~uint8 | ~uint32 | ~uint64](c *codec, v *T, least, most T, fault string) {
+	n := uint64(*v)
+	if c.uint(&n); !c.reading {
 		return
 	}
-	n := c.limited(uint64(most), fault)
-	if n < uint64(least) {
+	if n < uint64(least) || n > uint64(most) {
 		c.in.fail(fault)
+		return
 	}
 	*v = T(n)
 }
 
+func (c *codec) uint32(v *uint32) { within(c, v, 0, math.MaxUint32, "integers: one is over 32 bits") }
+
 // anyOf is a number to which later releases may add values. One that does not fit
 // becomes 255, which has no meaning either.
 func anyOf[T ~uint8](c *codec, v *T) {
-	if c.reading {
-		*v = T(min(c.in.uint(), math.MaxUint8))
-	} else {
-		c.out = appendUint(c.out, uint64(*v))
+	n := uint64(*v)
+	if c.uint(&n); c.reading {
+		*v = T(min(n, math.MaxUint8))
 	}
 }
 
 func (c *codec) string(v *string) {
-	if c.reading {
+	switch {
+	case !c.next():
+	case c.reading:
 		*v = c.in.string()
-	} else {
+	default:
 		c.out = appendString(c.out, *v)
 	}
 }
@@ -213,28 +241,21 @@ func (c *codec) strings(v *[]string, limit int) { list(c, v, limit, c.string) }
 
 // bin is bytes. Those that were read point into the body.
 func (c *codec) bin(v *[]byte) {
-	if c.reading {
+	switch {
+	case !c.next():
+	case c.reading:
 		*v = c.in.bin()
-	} else {
+	default:
 		c.out = appendBin(c.out, *v)
-	}
-}
-
-func (c *codec) binOrNil(v *[]byte) {
-	if !c.isNil(*v == nil) {
-		c.bin(v)
 	}
 }
 
 // fixed is bytes of a fixed number. Others are refused.
 func (c *codec) fixed(v []byte, fault string) {
-	if !c.reading {
-		c.out = appendBin(c.out, v)
-		return
-	}
-	if b := c.in.bin(); len(b) == len(v) {
-		copy(v, b)
-	} else {
+	b := v
+	if c.bin(&b); len(b) != len(v) {
 		c.in.fail(fault)
+	} else if c.reading {
+		copy(v, b)
 	}
 }

@@ -8,8 +8,6 @@ package wire
 // The call continues until the client sends Cancel, which the node answers with
 // End, or until an error ends it. However it ends, the node then delivers the
 // unsettled events to other consumers.
-//
-//	[group str, in flight uint, credit uint]
 type Consume struct {
 	Group    string
 	InFlight uint32 // most unsettled deliveries for this consumer; 0: the group's limit
@@ -17,13 +15,3 @@ type Consume struct {
 }
 
 func (*Consume) Kind() Kind { return KindConsume }
-
-func (m *Consume) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *Consume) fields(c *codec) {
-	later := c.begin(3)
-	c.string(&m.Group)
-	c.uint32(&m.InFlight)
-	c.uint(&m.Credit)
-	c.end(later)
-}

@@ -8,10 +8,8 @@ type Credit struct{ Bytes uint64 }
 
 func (*Credit) Kind() Kind { return KindCredit }
 
-func (m *Credit) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Credit) fields(c *codec) {
-	later := c.begin(1)
+	outer := c.begin(1)
 	c.uint(&m.Bytes)
-	c.end(later)
+	c.end(outer)
 }

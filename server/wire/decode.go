@@ -16,6 +16,9 @@ type reader struct {
 	body   []byte
 	at     int // everything before this offset was read
 	failed string
+
+	skipped  bool   // it has met fields that this release does not know
+	reserved uint64 // bytes of memory for the items of lists
 }
 
 func (r *reader) fail(where string) {
@@ -168,9 +171,16 @@ func (r *reader) array() (n int) {
 	return n
 }
 
-// begin starts an array of fields, of which this release knows the first ones.
-// It returns the number of later fields, which a newer release has added; pass
-// it to end.
+// reserve reports whether n more items of this size may be allocated. An item without fields is one
+// byte in the body, so without a limit, a frame could take hundreds of times its size.
+func (r *reader) reserve(n int, size uintptr) bool {
+	const growthMax, spareBytes = 32, 16 << 10
+	r.reserved += uint64(n) * uint64(size)
+	return r.reserved <= growthMax*uint64(len(r.body))+spareBytes
+}
+
+// begin starts an array that makes no sense without its first elements. It returns the number of
+// further ones; pass it to end.
 func (r *reader) begin(known int) (later int) {
 	n := r.array()
 	if n < known {
@@ -180,8 +190,9 @@ func (r *reader) begin(known int) (later int) {
 	return n - known
 }
 
-// end skips n values. It counts nested values instead of recursing.
+// end skips n unknown fields. It counts nested values instead of recursing.
 func (r *reader) end(n int) {
+	r.skipped = r.skipped || n > 0
 	for left := uint64(n); left > 0 && r.failed == ""; left-- {
 		switch c := r.code(); {
 		case isArray(c):

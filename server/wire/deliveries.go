@@ -11,10 +11,8 @@ import (
 //
 //	[deliveries array of delivery]
 //	delivery = [stream str, epoch uint, number uint, attempt uint, replay bool, record bin,
-//	            fault nil or [kind uint, message str], stored type str, types between array of str,
+//	            fault nil or [kind uint, message str]; stored type str; types between array of str;
 //	            last attempt bool]
-//
-// The last three are left out from the end while they are empty or false.
 type Deliveries struct{ Items []Delivery }
 
 // Delivery is an event, and the token with which to settle it.
@@ -42,8 +40,6 @@ const deliveriesMax = 1 << 16
 
 func (*Deliveries) Kind() Kind { return KindDeliveries }
 
-func (m *Deliveries) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Deliveries) fields(c *codec) {
 	if !c.reading {
 		w := beginDeliveries(c.out)
@@ -54,37 +50,28 @@ func (m *Deliveries) fields(c *codec) {
 		c.out = w.Buf
 		return
 	}
-	later := c.begin(1)
+	outer := c.begin(1)
 	list(c, &m.Items, deliveriesMax, c.delivery)
-	c.end(later)
+	c.end(outer)
 }
 
 func (c *codec) delivery(d *Delivery) {
-	later := c.beginWith(7, max(oneIf(d.StoredType != ""), 2*oneIf(len(d.TypesBetween) > 0), 3*oneIf(d.LastAttempt)))
+	outer := c.begin(length(7, d.StoredType != "", len(d.TypesBetween) > 0, d.LastAttempt))
 	c.string(&d.Stream)
 	c.token(&d.Token)
 	c.uint32(&d.Attempt)
 	c.bool(&d.Replay)
 	c.bin(&d.Record)
 	orNil(c, &d.Fault, func(f *DeliveryFault) {
-		later := c.begin(2)
+		outer := c.begin(2)
 		anyOf(c, &f.Kind)
 		c.string(&f.Message)
-		c.end(later)
+		c.end(outer)
 	})
-	if later > 0 {
-		c.string(&d.StoredType)
-		later--
-	}
-	if later > 0 {
-		c.strings(&d.TypesBetween, typesBetweenMax)
-		later--
-	}
-	if later > 0 {
-		c.bool(&d.LastAttempt)
-		later--
-	}
-	c.end(later)
+	c.string(&d.StoredType)
+	c.strings(&d.TypesBetween, typesBetweenMax)
+	c.bool(&d.LastAttempt)
+	c.end(outer)
 }
 
 func (c *codec) token(t *firn.Token) {
@@ -116,7 +103,7 @@ func beginDeliveries(dst []byte) DeliveriesWriter {
 
 // Add adds a delivery. It copies the record.
 func (w *DeliveriesWriter) Add(d *Delivery) {
-	c := codec{out: w.Buf}
+	c := writer(w.Buf)
 	c.delivery(d)
 	w.Buf = c.out
 	w.count++

@@ -23,19 +23,28 @@
 // # Messages
 //
 // kind.go lists all messages, and has an [Operation] for each request. A question
-// and its answer share a file. The method fields of a message lists its fields in
-// order. A codec (codec.go) goes through that list and either writes the fields
-// or reads them; values.go has the values that many messages contain. The layouts in
-// the specification are generated from those in the comments.
+// and its answer share a file. A message is sent as its struct declares it; see
+// [Layout]. Appends, reads, deliveries and rows are too frequent for reflection,
+// and a few other layouts have no struct of their shape. These list their fields
+// by hand, for a codec (codec.go) that either writes or reads them, and draw them
+// in their comments. The specification's tables are generated from both.
 //
-// New fields can be added at the end of a body: readers skip fields that they do
-// not know. So a new field must be one that older readers may ignore. Any other
-// change needs a new kind or a new protocol version.
+// # Growth
+//
+// A new field comes at the end of its array, and zero must mean what its absence
+// meant. Three rules then let releases work together:
+//
+//   - A missing field is zero, so writers leave out new fields that are zero.
+//   - A client skips further fields in an answer.
+//   - A node refuses further fields in a request. It could otherwise ignore a dry run.
+//
+// So a client need not ask what a node knows, and only a call that uses something
+// new fails on an older one.
 //
 // # MessagePack
 //
 // encode.go writes values in their shortest form. decode.go reads every form, and
 // trusts nothing, because anybody can connect to a port: it compares each count
-// and length with the bytes that are left before memory is allocated, and nothing
-// recurses. Bytes point into the body instead of being copied.
+// and length with the bytes that are left before memory is allocated, and no
+// input makes it recurse. Bytes point into the body instead of being copied.
 package wire

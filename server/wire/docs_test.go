@@ -46,35 +46,29 @@ func rows(text string) [][]string {
 	return all
 }
 
-// TestMessagesPage compares the number of fields in each layout with what the codec writes for a
-// sample. The layouts in docs/internals/formats/protocol.md are generated from this package's comments.
+// TestMessagesPage compares the number of fields in the layouts of hand-written messages with what the
+// codec writes for their samples. Those layouts come from this package's comments.
 func TestMessagesPage(t *testing.T) {
-	fields := fieldsOf(samples())
-	text := page(t, "internals/formats/protocol.md")
-	messages := rows(section(t, text, "Messages"))
-	if len(messages) != len(fields) {
-		t.Errorf("docs/internals/formats/protocol.md has %d messages, and the samples have %d", len(messages), len(fields))
+	fields := map[wire.Kind]int{}
+	for _, s := range samples() {
+		k := s.message.Kind()
+		fields[k] = max(fields[k], len(generic(t, wire.AppendBody(nil, s.message))))
 	}
-	for _, cells := range messages {
-		body := strings.Trim(cells[3], "`")
-		if name, ok := strings.CutPrefix(cells[3], "the fields of "); ok {
-			_, body, _ = strings.Cut(text, name+" = `")
-			body, _, _ = strings.Cut(body, "`")
-		}
+	for k := range wire.TaggedLayouts() {
+		delete(fields, k)
+	}
+	for _, cells := range rows(section(t, page(t, "internals/formats/protocol.md"), "Messages")) {
 		var k wire.Kind
 		fmt.Sscan(cells[0], &k)
-		if n := count(body); n != fields[k] {
-			t.Errorf("docs/internals/formats/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
+		if n := count(cells[3]); fields[k] > 0 && n != fields[k] {
+			t.Errorf("docs/internals/formats/protocol.md gives %v %d fields (%s), the code %d", k, n, cells[3], fields[k])
 		}
 	}
 }
 
-// count counts the fields of a body as the page draws it: the commas at its
+// count counts the fields of a body as the page draws it: the separators at its
 // first level.
 func count(body string) int {
-	if body == "[]" {
-		return 0
-	}
 	n, depth := 1, 0
 	for _, c := range body {
 		switch c {
@@ -82,7 +76,7 @@ func count(body string) int {
 			depth++
 		case ']':
 			depth--
-		case ',':
+		case ',', ';':
 			if depth == 1 {
 				n++
 			}

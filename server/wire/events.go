@@ -17,8 +17,6 @@ type Record struct {
 
 func (*Events) Kind() Kind { return KindEvents }
 
-func (m *Events) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Events) fields(c *codec) {
 	if !c.reading {
 		w := beginEvents(c.out)

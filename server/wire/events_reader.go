@@ -21,8 +21,10 @@ func (e *EventsReader) Reset(body []byte) {
 }
 
 func (e *EventsReader) begin() {
-	e.later = e.r.begin(1)
-	e.left, e.named = e.r.array(), false
+	e.later, e.left, e.named = e.r.array(), 0, false
+	if e.later > 0 {
+		e.later, e.left = e.later-1, e.r.array()
+	}
 }
 
 // Next returns the next event. The record points into the body. After the last

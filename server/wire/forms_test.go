@@ -50,11 +50,11 @@ func TestForms(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := (&wire.Append{Writes: writes}).AppendBody(nil); !bytes.Equal(got, appends.Bytes()) {
+		if got := wire.AppendBody(nil, &wire.Append{Writes: writes}); !bytes.Equal(got, appends.Bytes()) {
 			t.Errorf("%d: an Append differs from the library's", edge)
 		}
 		handed := &wire.Deliveries{Items: []wire.Delivery{{Stream: stream, Token: firn.Token{Epoch: edge, Number: edge}, Attempt: uint32(edge), Replay: edge%2 == 0, Record: one, Fault: &wire.DeliveryFault{Kind: 7, Message: stream}}}}
-		if got := bytes.TrimPrefix(handed.AppendBody(nil), []byte{0x91, 0xdd, 0, 0, 0, 1}); !bytes.Equal(got, deliveries.Bytes()) {
+		if got := bytes.TrimPrefix(wire.AppendBody(nil, handed), []byte{0x91, 0xdd, 0, 0, 0, 1}); !bytes.Equal(got, deliveries.Bytes()) {
 			t.Errorf("%d: a delivery differs from the library's", edge)
 		}
 		var answer bytes.Buffer
@@ -69,11 +69,11 @@ func TestForms(t *testing.T) {
 		done := &wire.Appended{Writes: slices.Repeat([]wire.WrittenAt{{
 			FirstRevision: firn.Revision(edge), LastRevision: firn.Revision(edge), FirstPosition: firn.Position(edge), LastPosition: firn.Position(edge),
 		}}, n), Position: firn.Position(edge), Time: time.UnixMicro(7), Repeated: true}
-		if got := done.AppendBody(nil); !bytes.Equal(got, answer.Bytes()) {
+		if got := wire.AppendBody(nil, done); !bytes.Equal(got, answer.Bytes()) {
 			t.Errorf("%d: an Appended differs from the library's", edge)
 		}
 		m := &wire.Events{Records: []wire.Record{{Stream: stream, Bytes: one}, {Stream: stream, Bytes: one}}}
-		body := m.AppendBody(nil)
+		body := wire.AppendBody(nil, m)
 		if got := bytes.TrimPrefix(body, []byte{0x91, 0xdd, 0, 0, 0, 3}); !bytes.Equal(got, events.Bytes()) {
 			t.Errorf("%d: the items of Events differ from the library's", edge)
 		}
@@ -94,7 +94,7 @@ func TestTimes(t *testing.T) {
 				t.Fatal(err)
 			}
 			m := &wire.HeadAt{Position: 5, Time: time.UnixMicro(micros).UTC()}
-			body := m.AppendBody(nil)
+			body := wire.AppendBody(nil, m)
 			if !bytes.Equal(body, want.Bytes()) {
 				t.Errorf("%d µs is written as %x, by the library as %x", micros, body, want.Bytes())
 			}
@@ -137,7 +137,7 @@ func TestOtherForms(t *testing.T) {
 		{form{wire.KindEvents, "91 92 da000161 c60000000107", "lengths of 16 and 32 bits"}, events},
 		{form{wire.KindEvents, "91 dc0002 db0000000161 c40107", "a length of 32 bits"}, events},
 		{form{wire.KindHeadAt, "9205d3fffffffffffffffe", "a time before 1970"}, &wire.HeadAt{Position: 5, Time: time.Unix(0, -2000).UTC()}},
-		{form{wire.KindHead, "99 92c205 c2 c0 d0ff ff cfffffffffffffffff d90161 c5000107 dc000190", "later fields of every sort"}, head},
+		{form{wire.KindCounted, "99 05 c2 c0 d0ff ff cfffffffffffffffff d90161 c5000107 dc000190", "later fields of every sort"}, &wire.Counted{Count: 5}},
 	} {
 		got, err := wire.Parse(c.kind, unhex(t, c.body))
 		if err != nil || !reflect.DeepEqual(got, c.want) {
@@ -246,7 +246,7 @@ func TestEmptyBytes(t *testing.T) {
 		&wire.Report{Faults: []wire.Fault{{}}},
 		&wire.Append{Writes: []wire.Write{{Stream: "a", Records: [][]byte{nil}}}},
 	} {
-		body := m.AppendBody(nil)
+		body := wire.AppendBody(nil, m)
 		if !bytes.Contains(body, []byte{0xc4, 0}) {
 			t.Errorf("%v: %x has no empty bytes", m.Kind(), body)
 		}

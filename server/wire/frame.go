@@ -20,9 +20,6 @@ const (
 	// FrameVersion is the version of the layout of frames.
 	FrameVersion = 1
 
-	// ProtocolVersion is the version of the messages that this release supports.
-	ProtocolVersion = 1
-
 	// HeaderBytes is the size of a frame without its body.
 	HeaderBytes = 14
 
@@ -52,8 +49,13 @@ func EndFrame(dst []byte, start int) {
 
 // AppendFrame appends a complete frame.
 func AppendFrame(dst []byte, call uint64, m Message) []byte {
+	return Version(ProtocolVersion).AppendFrame(dst, call, m)
+}
+
+// AppendFrame appends a complete frame, without the fields that later versions have added.
+func (v Version) AppendFrame(dst []byte, call uint64, m Message) []byte {
 	start := len(dst)
-	dst = m.AppendBody(BeginFrame(dst, m.Kind(), call))
+	dst = v.appendBody(BeginFrame(dst, m.Kind(), call), m)
 	EndFrame(dst, start)
 	return dst
 }

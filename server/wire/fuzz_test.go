@@ -10,127 +10,28 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// fuzzKind feeds bodies to one kind's decoder. What it accepts must come back as
-// the same message when it is encoded again.
-func fuzzKind(f *testing.F, k wire.Kind) {
+// FuzzBody feeds bodies to the decoder of every kind. What it accepts must stay the same when it is
+// encoded and read again.
+func FuzzBody(f *testing.F) {
 	for _, s := range samples() {
-		if s.message.Kind() == k {
-			f.Add(s.message.AppendBody(nil))
-		}
+		f.Add(uint8(s.message.Kind()), wire.AppendBody(nil, s.message))
 	}
-	f.Fuzz(func(t *testing.T, body []byte) {
-		m, err := wire.Parse(k, body)
-		if err != nil {
-			var e *firn.Error
-			if !errors.As(err, &e) {
-				t.Fatalf("%x: the error %v is not an *firn.Error", body, err)
-			}
-			return
-		}
-		again := m.AppendBody(nil)
-		second, err := wire.Parse(k, again)
-		if err != nil || !reflect.DeepEqual(m, second) {
-			t.Fatalf("%x: parsed as %+v, encoded as %x, which is %+v (%v)", body, m, again, second, err)
+	f.Fuzz(func(t *testing.T, kind uint8, body []byte) {
+		m, err := wire.Parse(wire.Kind(kind), body)
+		if err == nil {
+			checkStable(t, wire.AppendFrame(nil, 1, m))
+		} else if _, ok := errors.AsType[*firn.Error](err); !ok {
+			t.Fatalf("%x: the error %v is not an *firn.Error", body, err)
 		}
 	})
 }
 
-func FuzzHello(f *testing.F)            { fuzzKind(f, wire.KindHello) }
-func FuzzWelcome(f *testing.F)          { fuzzKind(f, wire.KindWelcome) }
-func FuzzError(f *testing.F)            { fuzzKind(f, wire.KindError) }
-func FuzzPlain(f *testing.F)            { fuzzKind(f, wire.KindPing) }
-func FuzzCredit(f *testing.F)           { fuzzKind(f, wire.KindCredit) }
-func FuzzAppend(f *testing.F)           { fuzzKind(f, wire.KindAppend) }
-func FuzzAppendAt(f *testing.F)         { fuzzKind(f, wire.KindAppendAt) }
-func FuzzAppendHistory(f *testing.F)    { fuzzKind(f, wire.KindAppendHistory) }
-func FuzzAppended(f *testing.F)         { fuzzKind(f, wire.KindAppended) }
-func FuzzRead(f *testing.F)             { fuzzKind(f, wire.KindRead) }
-func FuzzStream(f *testing.F)           { fuzzKind(f, wire.KindStream) }
-func FuzzStreamInfo(f *testing.F)       { fuzzKind(f, wire.KindStreamInfo) }
-func FuzzStreams(f *testing.F)          { fuzzKind(f, wire.KindStreams) }
-func FuzzStreamList(f *testing.F)       { fuzzKind(f, wire.KindStreamList) }
-func FuzzCopy(f *testing.F)             { fuzzKind(f, wire.KindCopy) }
-func FuzzChange(f *testing.F)           { fuzzKind(f, wire.KindChange) }
-func FuzzChanged(f *testing.F)          { fuzzKind(f, wire.KindChanged) }
-func FuzzHead(f *testing.F)             { fuzzKind(f, wire.KindHead) }
-func FuzzHeadAt(f *testing.F)           { fuzzKind(f, wire.KindHeadAt) }
-func FuzzResolve(f *testing.F)          { fuzzKind(f, wire.KindResolve) }
-func FuzzResolved(f *testing.F)         { fuzzKind(f, wire.KindResolved) }
-func FuzzStatsAre(f *testing.F)         { fuzzKind(f, wire.KindStatsAre) }
-func FuzzStatusIs(f *testing.F)         { fuzzKind(f, wire.KindStatusIs) }
-func FuzzAddNode(f *testing.F)          { fuzzKind(f, wire.KindAddNode) }
-func FuzzNamed(f *testing.F)            { fuzzKind(f, wire.KindRemoveNode) }
-func FuzzProgress(f *testing.F)         { fuzzKind(f, wire.KindProgress) }
-func FuzzVerified(f *testing.F)         { fuzzKind(f, wire.KindVerified) }
-func FuzzScavenge(f *testing.F)         { fuzzKind(f, wire.KindScavenge) }
-func FuzzScavenged(f *testing.F)        { fuzzKind(f, wire.KindScavenged) }
-func FuzzCallerIs(f *testing.F)         { fuzzKind(f, wire.KindCallerIs) }
-func FuzzConnections(f *testing.F)      { fuzzKind(f, wire.KindConnections) }
-func FuzzConnectionList(f *testing.F)   { fuzzKind(f, wire.KindConnectionList) }
-func FuzzSnapshots(f *testing.F)        { fuzzKind(f, wire.KindSnapshots) }
-func FuzzSnapshotList(f *testing.F)     { fuzzKind(f, wire.KindSnapshotList) }
-func FuzzRemoveSnapshots(f *testing.F)  { fuzzKind(f, wire.KindRemoveSnapshots) }
-func FuzzClaimBucket(f *testing.F)      { fuzzKind(f, wire.KindClaimBucket) }
-func FuzzConfirmBucket(f *testing.F)    { fuzzKind(f, wire.KindConfirmBucket) }
-func FuzzBucketEffects(f *testing.F)    { fuzzKind(f, wire.KindBucketEffects) }
-func FuzzPurge(f *testing.F)            { fuzzKind(f, wire.KindPurge) }
-func FuzzPurged(f *testing.F)           { fuzzKind(f, wire.KindPurged) }
-func FuzzSubscribe(f *testing.F)        { fuzzKind(f, wire.KindSubscribe) }
-func FuzzMarks(f *testing.F)            { fuzzKind(f, wire.KindMarks) }
-func FuzzDefineGroup(f *testing.F)      { fuzzKind(f, wire.KindCreateGroup) }
-func FuzzDeleteGroup(f *testing.F)      { fuzzKind(f, wire.KindDeleteGroup) }
-func FuzzPauseGroup(f *testing.F)       { fuzzKind(f, wire.KindPauseGroup) }
-func FuzzGroups(f *testing.F)           { fuzzKind(f, wire.KindGroups) }
-func FuzzGroupList(f *testing.F)        { fuzzKind(f, wire.KindGroupList) }
-func FuzzGroup(f *testing.F)            { fuzzKind(f, wire.KindGroup) }
-func FuzzGroupInfo(f *testing.F)        { fuzzKind(f, wire.KindGroupInfo) }
-func FuzzConsume(f *testing.F)          { fuzzKind(f, wire.KindConsume) }
-func FuzzDeliveries(f *testing.F)       { fuzzKind(f, wire.KindDeliveries) }
-func FuzzSettle(f *testing.F)           { fuzzKind(f, wire.KindSettle) }
-func FuzzStillDue(f *testing.F)         { fuzzKind(f, wire.KindStillDue) }
-func FuzzCounted(f *testing.F)          { fuzzKind(f, wire.KindCounted) }
-func FuzzSchedule(f *testing.F)         { fuzzKind(f, wire.KindSchedule) }
-func FuzzScheduleIs(f *testing.F)       { fuzzKind(f, wire.KindScheduleIs) }
-func FuzzSchedules(f *testing.F)        { fuzzKind(f, wire.KindSchedules) }
-func FuzzScheduleList(f *testing.F)     { fuzzKind(f, wire.KindScheduleList) }
-func FuzzCancelSchedules(f *testing.F)  { fuzzKind(f, wire.KindCancelSchedules) }
-func FuzzScheduleStatusIs(f *testing.F) { fuzzKind(f, wire.KindScheduleStatusIs) }
-func FuzzParked(f *testing.F)           { fuzzKind(f, wire.KindParked) }
-func FuzzParkedList(f *testing.F)       { fuzzKind(f, wire.KindParkedList) }
-func FuzzUnpark(f *testing.F)           { fuzzKind(f, wire.KindUnpark) }
-func FuzzRewind(f *testing.F)           { fuzzKind(f, wire.KindRewind) }
-func FuzzRewound(f *testing.F)          { fuzzKind(f, wire.KindRewound) }
-func FuzzWaitGroup(f *testing.F)        { fuzzKind(f, wire.KindWaitGroup) }
-func FuzzState(f *testing.F)            { fuzzKind(f, wire.KindState) }
-func FuzzStateIs(f *testing.F)          { fuzzKind(f, wire.KindStateIs) }
-func FuzzDiff(f *testing.F)             { fuzzKind(f, wire.KindDiff) }
-func FuzzDiffIs(f *testing.F)           { fuzzKind(f, wire.KindDiffIs) }
-func FuzzBlame(f *testing.F)            { fuzzKind(f, wire.KindBlame) }
-func FuzzBlameIs(f *testing.F)          { fuzzKind(f, wire.KindBlameIs) }
-func FuzzBisect(f *testing.F)           { fuzzKind(f, wire.KindBisect) }
-func FuzzBisected(f *testing.F)         { fuzzKind(f, wire.KindBisected) }
-func FuzzBackup(f *testing.F)           { fuzzKind(f, wire.KindBackup) }
-func FuzzBackupBegins(f *testing.F)     { fuzzKind(f, wire.KindBackupBegins) }
-func FuzzBackupPart(f *testing.F)       { fuzzKind(f, wire.KindBackupPart) }
-func FuzzEventsFrame(f *testing.F)      { fuzzKind(f, wire.KindEvents) }
-
-// FuzzBody feeds bodies to every kind's decoder, also to those that have no
-// target of their own.
-func FuzzBody(f *testing.F) {
-	for _, s := range samples() {
-		f.Add(uint8(s.message.Kind()), s.message.AppendBody(nil))
+// checkStable reads a frame that was written here, and writes it again.
+func checkStable(t *testing.T, frame []byte) {
+	h, m, err := read(frame)
+	if err != nil || !bytes.Equal(wire.AppendFrame(nil, h.Call, m), frame) {
+		t.Fatalf("%x is read as %+v (%v), which is written differently", frame, m, err)
 	}
-	f.Fuzz(func(t *testing.T, kind uint8, body []byte) {
-		k := wire.Kind(kind)
-		m, err := wire.Parse(k, body)
-		if err != nil {
-			return
-		}
-		again := m.AppendBody(nil)
-		if second, err := wire.Parse(k, again); err != nil || !reflect.DeepEqual(m, second) {
-			t.Fatalf("%v %x: parsed as %+v, encoded as %x, which is %+v (%v)", k, body, m, again, second, err)
-		}
-	})
 }
 
 // FuzzEventsReader holds the reader that walks over a body against the one that
@@ -138,7 +39,7 @@ func FuzzBody(f *testing.F) {
 func FuzzEventsReader(f *testing.F) {
 	for _, s := range samples() {
 		if s.message.Kind() == wire.KindEvents {
-			f.Add(s.message.AppendBody(nil))
+			f.Add(wire.AppendBody(nil, s.message))
 		}
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
@@ -172,11 +73,7 @@ func FuzzFrame(f *testing.F) {
 		if err != nil || len(frame) < wire.HeaderBytes {
 			return
 		}
-		again := wire.AppendFrame(nil, h.Call, m)
-		h2, m2, err := read(again)
-		if err != nil || h2.Call != h.Call || h2.Kind != h.Kind || !reflect.DeepEqual(m, m2) {
-			t.Fatalf("%x: read as %+v, encoded as %x, which is %+v (%v)", frame, m, again, m2, err)
-		}
+		checkStable(t, wire.AppendFrame(nil, h.Call, m))
 	})
 }
 

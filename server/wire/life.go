@@ -2,7 +2,7 @@ package wire
 
 import "github.com/firndb/firn"
 
-// The changes of a stream; Change draws their fields.
+// The numbers of the changes to a stream.
 const (
 	lifeDelete    = 1
 	lifeTombstone = 2
@@ -11,13 +11,13 @@ const (
 	lifeMetadata  = 5
 )
 
+// life is nil, or the number of a change and its fields.
 func (c *codec) life(life *firn.Life) {
-	number, fields := lifeNumber(*life)
-	if !c.reading && number == 0 {
-		c.end(c.begin(0)) // the other side refuses it as malformed
+	if c.isNil(*life == nil) {
 		return
 	}
-	later := c.beginWith(1, fields)
+	number, fields := lifeNumber(*life)
+	outer := c.begin(1 + fields)
 	c.uint(&number)
 	var read firn.Life
 	switch number {
@@ -28,24 +28,21 @@ func (c *codec) life(life *firn.Life) {
 	case lifeTruncate:
 		l, _ := (*life).(firn.Truncate)
 		c.revision(&l.Before)
-		read, fields = l, 1
+		read = l
 	case lifeLimits:
 		l, _ := (*life).(firn.Limits)
 		c.string(&l.Category)
 		c.duration(&l.MaxAge)
 		c.uint(&l.MaxCount)
-		read, fields = l, 3
+		read = l
 	case lifeMetadata:
 		l, _ := (*life).(firn.Metadata)
 		c.bin(&l.Data)
-		read, fields = l, 1
+		read = l
 	default:
 		c.fail("lifecycle change: unknown kind")
 	}
-	if later < fields {
-		c.fail("lifecycle change: fields are missing")
-	}
-	c.end(max(later-fields, 0))
+	c.end(outer)
 	if c.reading {
 		*life = read
 	}

@@ -5,8 +5,6 @@ import "github.com/firndb/firn"
 // Limits of one connection. A client asks for limits in Hello, and the node
 // answers in Welcome with the lower of these and its own. In Hello, 0 means
 // those of the node.
-//
-//	limits = [frame bytes uint, event bytes uint, append bytes uint, append events uint, name bytes uint]
 type Limits struct {
 	FrameBytes   uint64 // everything that the frame's length includes
 	EventBytes   uint64 // data and metadata of one event
@@ -38,16 +36,6 @@ func (l Limits) Lower(other Limits) Limits {
 		AppendEvents: lower(l.AppendEvents, other.AppendEvents),
 		NameBytes:    lower(l.NameBytes, other.NameBytes),
 	}
-}
-
-func (c *codec) limits(l *Limits) {
-	later := c.begin(5)
-	c.uint(&l.FrameBytes)
-	c.uint(&l.EventBytes)
-	c.uint(&l.AppendBytes)
-	c.uint(&l.AppendEvents)
-	c.uint(&l.NameBytes)
-	c.end(later)
 }
 
 // CheckFrame returns an error if the frame is longer than the limit.

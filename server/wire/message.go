@@ -2,12 +2,8 @@ package wire
 
 import "github.com/firndb/firn"
 
-// Message is one of the messages of this package.
-type Message interface {
-	Kind() Kind
-	AppendBody(dst []byte) []byte // the body, as MessagePack
-	fields(c *codec)              // writes or reads the body
-}
+// Message is a pointer to one of the messages of this package.
+type Message interface{ Kind() Kind }
 
 // New returns an empty message of a kind, or nil for an unknown kind.
 func New(k Kind) Message {

@@ -20,12 +20,13 @@ type Operation struct {
 	// Lasts says that the call may take any time. A node that stops does not wait for such a
 	// call, unless it changes something.
 	Lasts bool
-
-	// Feature is what a node must name in Welcome to take the request; "": nothing. Single
-	// fields of a request can need further features.
-	Feature string
 }
 
 // Operation describes the calls that begin with this kind. It returns the zero value for a kind
 // that starts no call.
 func (k Kind) Operation() Operation { return operations[k].Operation }
+
+// isRequest reports whether only clients send this kind.
+func (k Kind) isRequest() bool {
+	return k.Operation().Answer != 0 || k == KindHello || k == KindCancel || k == KindCredit
+}

@@ -3,14 +3,6 @@ package wire
 // Plain is a message without fields: Ping, Pong, Goodbye, Cancel, End and Done,
 // and the requests Stats, Status, Verify, VerifyArchive, WhoAmI, PauseSchedules,
 // ResumeSchedules, ScheduleStatus, SlowQueries and Clock.
-//
-//	[]
 type Plain struct{ Is Kind }
 
 func (m *Plain) Kind() Kind { return m.Is }
-
-func (m *Plain) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *Plain) fields(c *codec) {
-	c.end(c.begin(0))
-}

@@ -7,12 +7,11 @@ import "github.com/firndb/firn"
 //
 //	[query, credit uint]
 //	query = [stream str, category str, all bool, id, types array of str, from point, bound point, backwards bool,
-//	         limit uint, raw bool, system bool, consistency, type prefixes array of str,
-//	         stream prefixes array of str, history id, correlation str, causation str, match, mark bool,
-//	         checkpoint time or nil]
+//	         limit uint, raw bool, system bool, consistency; type prefixes array of str,
+//	         stream prefixes array of str, history id, correlation str, causation str; match, mark bool;
+//	         checkpoint time]
 //
-// The last eight fields of the query are left out if none of them is set. Match and mark need
-// FeatureTags. With mark, the answer to Read begins with Marks; see [firn.Query].Mark.
+// With mark, the answer to Read begins with Marks; see [firn.Query].Mark.
 type Read struct {
 	Query  firn.Query
 	Credit uint64 // bytes; see Credit
@@ -20,28 +19,24 @@ type Read struct {
 
 func (*Read) Kind() Kind { return KindRead }
 
-func (m *Read) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Read) fields(c *codec) {
-	later := c.begin(2)
+	outer := c.begin(2)
 	c.query(&m.Query)
 	c.uint(&m.Credit)
-	c.end(later)
+	c.end(outer)
 }
 
 func (c *codec) query(q *firn.Query) {
-	optional := 0
-	if len(q.TypePrefixes) > 0 || len(q.StreamPrefixes) > 0 || !q.History.IsZero() || q.Correlation != "" || q.Causation != "" {
-		optional = 5
+	n, marked := 12, q.Mark != nil
+	switch { // version 1 ignores a part of such a set of fields
+	case !q.CheckpointTime.IsZero():
+		n = 20
+	case q.Match != nil, marked:
+		n = 19
+	case len(q.TypePrefixes)+len(q.StreamPrefixes) > 0, !q.History.IsZero(), q.Correlation != "", q.Causation != "":
+		n = 17
 	}
-	marked := q.Mark != nil
-	if q.Match != nil || marked {
-		optional = 7
-	}
-	if !q.CheckpointTime.IsZero() {
-		optional = 8
-	}
-	later := c.beginWith(12, optional)
+	outer := c.begin(n)
 	c.string(&q.Stream)
 	c.string(&q.Category)
 	c.bool(&q.All)
@@ -54,27 +49,15 @@ func (c *codec) query(q *firn.Query) {
 	c.bool(&q.Raw)
 	c.bool(&q.System)
 	c.consistency(&q.Consistency)
-	if later >= 5 {
-		c.strings(&q.TypePrefixes, typesMax)
-		c.strings(&q.StreamPrefixes, typesMax)
-		c.id(&q.History)
-		c.string(&q.Correlation)
-		c.string(&q.Causation)
-		later -= 5
-		if later > 0 {
-			c.match(&q.Match, new(namesMax))
-			later--
-		}
-		if later > 0 {
-			if c.bool(&marked); marked && c.reading {
-				q.Mark = new(firn.Mark)
-			}
-			later--
-		}
-		if later > 0 {
-			c.time(&q.CheckpointTime)
-			later--
-		}
+	c.strings(&q.TypePrefixes, typesMax)
+	c.strings(&q.StreamPrefixes, typesMax)
+	c.id(&q.History)
+	c.string(&q.Correlation)
+	c.string(&q.Causation)
+	c.match(&q.Match, new(namesMax))
+	if c.bool(&marked); marked && c.reading {
+		q.Mark = new(firn.Mark)
 	}
-	c.end(later)
+	c.time(&q.CheckpointTime)
+	c.end(outer)
 }

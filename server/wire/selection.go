@@ -23,8 +23,9 @@ func CheckSelection(types, typePrefixes, streamPrefixes []string) error {
 // It is higher than the limit of a query, so that a slightly larger one gets a proper error.
 const namesMax = 4 * firn.MatchNamesMax
 
-// match is nil, or an array of [types array of str, tags array of str, all bool]. It takes its
-// items, types and tags from room.
+// match takes its items, types and tags from room.
+//
+//	match = nil, or array of [types array of str, tags array of str, all bool]
 func (c *codec) match(m *firn.Match, room *int) {
 	if c.isNil(*m == nil) {
 		return
@@ -33,41 +34,36 @@ func (c *codec) match(m *firn.Match, room *int) {
 		*m = firn.Match{} // an empty query is invalid, whereas nil selects everything
 	}
 	list(c, (*[]firn.MatchItem)(m), *room, func(item *firn.MatchItem) {
-		later := c.begin(3)
+		outer := c.begin(3)
 		c.strings(&item.Types, *room)
 		c.strings(&item.Tags, *room)
 		c.bool(&item.All)
 		*room -= 1 + len(item.Types) + len(item.Tags)
-		c.end(later)
+		c.end(outer)
 	})
 }
 
-// FeatureNarrowed says that a node knows conditions on a stream, a category or a prefix.
-const FeatureNarrowed = "narrowed-conditions"
-
-// condition is [match, after uint, history id], or if it is narrowed
+// condition has the second form if it is narrowed.
 //
-//	[nil, after uint, history id, match, stream str, category str, prefix str]
-//
-// An earlier release skips the last four. It is left with a condition without a query,
-// which it refuses, instead of one on all streams.
+//	condition = [match, after uint, history id] or
+//	            [nil, after uint, history id, match, stream str, category str, prefix str]
 func (c *codec) condition(v *firn.Condition, room *int) {
-	const narrowedFields = 4
-	later := c.beginWith(3, narrowedFields*oneIf(v.Narrowed()))
-	narrowed := later >= narrowedFields
-	if narrowed {
-		c.match(new(firn.Match), room)
-	} else {
+	const plainFields, narrowedFields = 3, 7
+	n := plainFields
+	if v.Narrowed() {
+		n = narrowedFields
+	}
+	outer := c.begin(n)
+	if c.left <= plainFields {
 		c.match(&v.FailIfEventsMatch, room)
+	} else if !c.isNil(true) {
+		c.fail("conditions: one has two queries")
 	}
 	c.position(&v.After)
 	c.id(&v.History)
-	if narrowed {
-		c.match(&v.FailIfEventsMatch, room)
-		c.string(&v.Stream)
-		c.string(&v.Category)
-		c.string(&v.Prefix)
-		later -= narrowedFields
-	}
-	c.end(later)
+	c.match(&v.FailIfEventsMatch, room)
+	c.string(&v.Stream)
+	c.string(&v.Category)
+	c.string(&v.Prefix)
+	c.end(outer)
 }

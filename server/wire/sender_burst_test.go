@@ -27,11 +27,11 @@ func TestBurstWithStalledClients(t *testing.T) {
 			for i := range clients * answers {
 				s := senders[i%clients]
 				b.Add(burst.WithWriter(t.Context(), s))
-				s.Offer(wire.FrameOf(1, pong))
+				s.Offer(latest.FrameOf(1, pong))
 				synctest.Wait()
 			}
 			b.Write()
-			want := answers * len(wire.FrameOf(1, pong).B)
+			want := answers * len(latest.FrameOf(1, pong).B)
 			if n, err := ends[reader].Read(make([]byte, 1024)); n != want {
 				t.Errorf("the first write to client %d has %d bytes (%v), want %d", reader, n, err, want)
 			}

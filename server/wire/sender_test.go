@@ -37,7 +37,7 @@ func TestSender(t *testing.T) {
 		group.Go(func() {
 			for n := range each {
 				m := &wire.Append{Writes: []wire.Write{{Stream: "s", Records: [][]byte{make([]byte, 1+n%7*(n%53)*100)}}}}
-				if err := s.Send(t.Context(), wire.FrameOf(uint64(i*each+n+1), m)); err != nil {
+				if err := s.Send(t.Context(), latest.FrameOf(uint64(i*each+n+1), m)); err != nil {
 					t.Error(err)
 				}
 			}
@@ -80,7 +80,7 @@ func TestSenderWithoutReader(t *testing.T) {
 	s := wire.NewSender(out)
 	began := time.Now()
 	large := func() *wire.Buffer {
-		return wire.FrameOf(1, &wire.Events{Records: []wire.Record{{Stream: "s", Bytes: make([]byte, 600<<10)}}})
+		return latest.FrameOf(1, &wire.Events{Records: []wire.Record{{Stream: "s", Bytes: make([]byte, 600<<10)}}})
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -127,7 +127,7 @@ func TestSenderOvertakes(t *testing.T) {
 	in, out := net.Pipe()
 	s := wire.NewSender(out)
 	send := func(call uint64, bytes int, long bool) {
-		frame := wire.FrameOf(call, &wire.BackupPart{Part: make([]byte, bytes)})
+		frame := latest.FrameOf(call, &wire.BackupPart{Part: make([]byte, bytes)})
 		frame.Long = long
 		if err := s.Send(t.Context(), frame); err != nil {
 			t.Error(err)

@@ -6,10 +6,8 @@ import "github.com/firndb/firn"
 // answer is Counted, once a majority has synced the outcomes, with the number
 // of void tokens. Outcomes for void tokens change nothing.
 //
-//	[consume call uint, answers array of answer, asks due bool, extend array of [epoch uint, number uint],
-//	 prefetch]
-//	answer = [epoch uint, number uint, outcome uint, delay duration, reason str, not now bool]
-//	prefetch = [count uint, release array of [epoch uint, number uint]]
+//	[consume call uint, answers array of answer; asks due bool; extend array of token; prefetch or nil]
+//	answer = [epoch uint, number uint, outcome uint, delay duration, reason str; not now bool]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
@@ -28,45 +26,22 @@ type Settle struct {
 // never retries or last attempts.
 type Prefetch struct {
 	Count   uint32
-	Release []firn.Token // not started; unlike after GiveBack, the consumer gets more deliveries
+	Release []firn.Token `wire:"max=65536"` // not started; unlike after GiveBack, the consumer gets more deliveries
 }
-
-// FeaturePrefetch says that a node understands [Settle].Prefetch.
-const FeaturePrefetch = "prefetch"
-
-// FeatureNotNow says that a node understands the outcome [firn.NotNow].
-const FeatureNotNow = "not-now"
-
-// FeatureExtend says that a node understands [Settle].Extend.
-const FeatureExtend = "extend"
 
 // SettlementsMax is the most answers in one Settle.
 const SettlementsMax = 1 << 14
 
 func (*Settle) Kind() Kind { return KindSettle }
 
-func (m *Settle) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
 func (m *Settle) fields(c *codec) {
-	later := c.beginWith(2, max(oneIf(m.AsksDue), 2*oneIf(len(m.Extend) > 0), 3*oneIf(m.Prefetch != nil)))
+	outer := c.begin(length(2, m.AsksDue, len(m.Extend) > 0, m.Prefetch != nil))
 	c.uint(&m.Consume)
 	list(c, &m.Answers, SettlementsMax, c.settlement)
-	if later > 0 {
-		c.bool(&m.AsksDue)
-		later--
-	}
-	if later > 0 {
-		c.deliveryTokens(&m.Extend)
-		later--
-	}
-	if later > 0 {
-		if c.reading {
-			m.Prefetch = new(Prefetch)
-		}
-		c.prefetch(m.Prefetch)
-		later--
-	}
-	c.end(later)
+	c.bool(&m.AsksDue)
+	list(c, &m.Extend, dueMax, func(t *firn.Token) { c.tagged(t) })
+	orNil(c, &m.Prefetch, func(p *Prefetch) { c.tagged(p) })
+	c.end(outer)
 }
 
 // settlement writes NotNow as a retry with a further field.
@@ -75,16 +50,13 @@ func (c *codec) settlement(a *firn.Settlement) {
 	if notNow {
 		outcome = firn.RetryLater
 	}
-	later := c.beginWith(5, oneIf(notNow))
+	outer := c.begin(length(5, notNow))
 	c.token(&a.Token)
-	oneOf(c, &outcome, firn.Ack, firn.GiveBack, "outcomes")
+	within(c, &outcome, firn.Ack, firn.GiveBack, "outcomes")
 	c.duration(&a.Delay)
 	c.string(&a.Reason)
-	if later > 0 {
-		c.bool(&notNow)
-		later--
-	}
-	c.end(later)
+	c.bool(&notNow)
+	c.end(outer)
 	if c.reading {
 		if notNow && outcome == firn.RetryLater {
 			outcome = firn.NotNow
@@ -93,51 +65,18 @@ func (c *codec) settlement(a *firn.Settlement) {
 	}
 }
 
-func (c *codec) prefetch(p *Prefetch) {
-	later := c.begin(2)
-	c.uint32(&p.Count)
-	c.deliveryTokens(&p.Release)
-	c.end(later)
-}
-
 // StillDue has the unanswered deliveries of a consumer that it may still start: their
 // lease runs, and their event is visible.
-//
-//	[array of [epoch uint, number uint]]
-type StillDue struct{ Tokens []firn.Token }
+type StillDue struct {
+	Tokens []firn.Token `wire:"max=65536"`
+}
 
 // dueMax is more than a group lets one consumer hold.
 const dueMax = 1 << 16
 
 func (*StillDue) Kind() Kind { return KindStillDue }
 
-func (m *StillDue) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *StillDue) fields(c *codec) {
-	later := c.begin(1)
-	c.deliveryTokens(&m.Tokens)
-	c.end(later)
-}
-
-func (c *codec) deliveryTokens(tokens *[]firn.Token) {
-	list(c, tokens, dueMax, func(t *firn.Token) {
-		later := c.begin(2)
-		c.token(t)
-		c.end(later)
-	})
-}
-
 // Counted answers Settle, Unpark and WaitGroup.
-//
-//	[count uint]
 type Counted struct{ Count uint64 }
 
 func (*Counted) Kind() Kind { return KindCounted }
-
-func (m *Counted) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *Counted) fields(c *codec) {
-	later := c.begin(1)
-	c.uint(&m.Count)
-	c.end(later)
-}

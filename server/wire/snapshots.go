@@ -4,8 +4,6 @@ import "github.com/firndb/firn"
 
 // Snapshots asks which snapshots are stored. The node answers with SnapshotList frames
 // as far as the credit allows, then End.
-//
-//	[stream str, credit uint]
 type Snapshots struct {
 	Stream string // "": every stream that the caller may read
 	Credit uint64 // bytes; see Credit
@@ -13,21 +11,8 @@ type Snapshots struct {
 
 func (*Snapshots) Kind() Kind { return KindSnapshots }
 
-func (m *Snapshots) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *Snapshots) fields(c *codec) {
-	later := c.begin(2)
-	c.string(&m.Stream)
-	c.uint(&m.Credit)
-	c.end(later)
-}
-
 // SnapshotList is a part of the answer to Snapshots, which is sorted by stream, version
 // and revision.
-//
-//	[array of [stream str, fold str, version bin, revision uint, bytes uint, needed bool, partial bool]]
-//
-// partial is left out if it is unknown.
 type SnapshotList struct{ Snapshots []SnapshotInfo }
 
 // SnapshotInfo describes a stored snapshot.
@@ -46,33 +31,7 @@ type SnapshotInfo struct {
 
 func (*SnapshotList) Kind() Kind { return KindSnapshotList }
 
-func (m *SnapshotList) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *SnapshotList) fields(c *codec) {
-	later := c.begin(1)
-	list(c, &m.Snapshots, anyNumber, func(s *SnapshotInfo) {
-		later := c.beginWith(6, oneIf(s.Partial || s.Whole))
-		c.string(&s.Stream)
-		c.string(&s.Fold)
-		c.foldVersion(&s.Version)
-		c.revision(&s.Revision)
-		c.uint(&s.Bytes)
-		c.bool(&s.Needed)
-		if later > 0 {
-			c.bool(&s.Partial)
-			if c.reading {
-				s.Whole = !s.Partial
-			}
-			later--
-		}
-		c.end(later)
-	})
-	c.end(later)
-}
-
 // RemoveSnapshots removes snapshots of a stream. The answer is Counted.
-//
-//	[stream str, fold str, force bool]
 type RemoveSnapshots struct {
 	Stream string
 	Fold   string // "": of every fold
@@ -81,12 +40,20 @@ type RemoveSnapshots struct {
 
 func (*RemoveSnapshots) Kind() Kind { return KindRemoveSnapshots }
 
-func (m *RemoveSnapshots) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *RemoveSnapshots) fields(c *codec) {
-	later := c.begin(3)
-	c.string(&m.Stream)
-	c.string(&m.Fold)
-	c.bool(&m.Force)
-	c.end(later)
+// snapshotInfo leaves out partial if that is unknown.
+//
+//	snapshot info = [stream str, fold str, version bin, revision uint, bytes uint, needed bool; partial bool]
+func (c *codec) snapshotInfo(s *SnapshotInfo) {
+	outer := c.begin(length(6, s.Partial || s.Whole))
+	c.string(&s.Stream)
+	c.string(&s.Fold)
+	c.fixed(s.Version[:], "version of the fold: it is not 16 bytes")
+	c.revision(&s.Revision)
+	c.uint(&s.Bytes)
+	c.bool(&s.Needed)
+	isKnown := c.left > 0
+	if c.bool(&s.Partial); isKnown && c.reading {
+		s.Whole = !s.Partial
+	}
+	c.end(outer)
 }

@@ -22,43 +22,42 @@ const (
 // sqlValue is an argument of a query or a value of a row: nil, bool, int, str, bin, or
 // [tag, value]. The types of [firn.SQLResult] are read as they were written.
 func (c *codec) sqlValue(v *any) {
-	if c.reading {
-		*v = c.readSQLValue()
-	} else {
-		c.writeSQLValue(*v)
+	switch {
+	case !c.next():
+	case c.reading:
+		*v = c.in.sqlValue()
+	default:
+		c.out = appendSQLValue(c.out, *v)
 	}
 }
 
-func (c *codec) writeSQLValue(v any) {
-	tagged := func(tag uint64) []byte { return appendUint(appendArray(c.out, 2), tag) }
+func appendSQLValue(dst []byte, v any) []byte {
+	tagged := func(tag uint64) []byte { return appendUint(appendArray(dst, 2), tag) }
 	switch v := v.(type) {
 	case nil:
-		c.isNil(true)
+		return append(dst, msgpcode.Nil)
 	case bool:
-		c.out = appendBool(c.out, v)
+		return appendBool(dst, v)
 	case int64:
-		c.out = appendInt(c.out, v)
+		return appendInt(dst, v)
 	case string:
-		c.out = appendString(c.out, v)
+		return appendString(dst, v)
 	case []byte:
-		c.out = appendBin(c.out, v)
+		return appendBin(dst, v)
 	case float64:
-		c.out = appendString(tagged(tagReal), strconv.FormatFloat(v, 'g', -1, 64))
+		return appendString(tagged(tagReal), strconv.FormatFloat(v, 'g', -1, 64))
 	case time.Time:
-		c.out = tagged(tagTime)
-		c.time(&v)
+		return appendTime(tagged(tagTime), v)
 	case json.Number:
-		c.out = appendString(tagged(tagDecimal), string(v))
+		return appendString(tagged(tagDecimal), string(v))
 	case json.RawMessage:
-		c.out = appendString(tagged(tagJSON), string(v))
-	default:
-		plain, _ := firn.SQLValue(v) // SQLQuery.Check refuses the arguments at which it fails
-		c.writeSQLValue(plain)
+		return appendString(tagged(tagJSON), string(v))
 	}
+	plain, _ := firn.SQLValue(v) // SQLQuery.Check refuses the arguments at which it fails
+	return appendSQLValue(dst, plain)
 }
 
-func (c *codec) readSQLValue() any {
-	r := &c.in
+func (r *reader) sqlValue() any {
 	switch code := r.code(); {
 	case r.isNil():
 		return nil
@@ -78,9 +77,7 @@ func (c *codec) readSQLValue() any {
 			return f
 		}
 	case tagTime:
-		var t time.Time
-		c.time(&t)
-		return t
+		return r.time()
 	case tagDecimal:
 		return json.Number(r.string())
 	case tagJSON:

@@ -4,6 +4,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/vmihailenco/msgpack/v5/msgpcode"
+
 	"github.com/firndb/firn"
 )
 
@@ -20,15 +22,20 @@ func (c *codec) id(id *firn.ID) {
 }
 
 // time is µs since 1970, or nil for the zero time.
-func (c *codec) time(t *time.Time) {
-	if c.isNil(t.IsZero()) {
-		return
+func (c *codec) time(t *time.Time) { scalar(c, t, (*reader).time, appendTime) }
+
+func appendTime(dst []byte, t time.Time) []byte {
+	if t.IsZero() {
+		return append(dst, msgpcode.Nil)
 	}
-	if c.reading {
-		*t = time.UnixMicro(c.in.int()).UTC()
-	} else {
-		c.out = appendInt(c.out, t.UnixMicro())
+	return appendInt(dst, t.UnixMicro())
+}
+
+func (r *reader) time() time.Time {
+	if r.isNil() {
+		return time.Time{}
 	}
+	return time.UnixMicro(r.int()).UTC()
 }
 
 // microsMax is the longest time.Duration, in µs.
@@ -36,28 +43,24 @@ const microsMax = uint64((1<<63 - 1) / time.Microsecond)
 
 // duration is µs.
 func (c *codec) duration(d *time.Duration) {
+	micros := uint64(d.Microseconds())
+	within(c, &micros, 0, microsMax, "durations: one is too long")
 	if c.reading {
-		*d = time.Duration(c.limited(microsMax, "durations: one is too long")) * time.Microsecond
-	} else {
-		c.out = appendUint(c.out, uint64(d.Microseconds()))
+		*d = time.Duration(micros) * time.Microsecond
 	}
 }
 
 // consistency is [local, at least].
 func (c *codec) consistency(v *firn.Consistency) {
-	later := c.begin(2)
+	outer := c.begin(2)
 	c.bool(&v.Local)
 	c.position(&v.AtLeast)
-	c.end(later)
+	c.end(outer)
 }
 
 // expectation is [kind], or [kind, revision] for an exact revision.
 func (c *codec) expectation(e *firn.Expectation) {
-	if c.reading {
-		*e = c.in.expectation()
-	} else {
-		c.out = appendExpectation(c.out, *e)
-	}
+	scalar(c, e, (*reader).expectation, appendExpectation)
 }
 
 func appendExpectation(dst []byte, e firn.Expectation) []byte {
@@ -85,13 +88,7 @@ func (r *reader) expectation() firn.Expectation {
 
 // point is [kind], or [kind, number] for a revision, a position or a moment (µs
 // since 1970).
-func (c *codec) point(p *firn.Point) {
-	if c.reading {
-		*p = c.in.point()
-	} else {
-		c.out = appendPoint(c.out, *p)
-	}
-}
+func (c *codec) point(p *firn.Point) { scalar(c, p, (*reader).point, appendPoint) }
 
 func appendPoint(dst []byte, p firn.Point) []byte {
 	kind := p.Kind()

@@ -196,48 +196,14 @@ func TestReadVectors(t *testing.T) {
 	}
 }
 
-// fieldsOf returns how many fields the bodies of each kind have, if none is left out.
-func fieldsOf(samples []sample) map[wire.Kind]int {
-	most := map[wire.Kind]int{}
-	for _, s := range samples {
-		k := s.message.Kind()
-		count, _ := splitArray(s.message.AppendBody(nil))
-		most[k] = max(most[k], count)
-	}
-	return most
-}
-
-// splitArray takes the length from an array of up to 255 items.
-func splitArray(body []byte) (count int, items []byte) {
-	if body[0] == 0xdc {
-		return int(body[2]), body[3:]
-	}
-	return int(body[0] & 0x0f), body[1:]
-}
-
-// TestShorterAndLonger cuts every good frame's body at every byte, and lets
-// every whole body grow at its end as a later release might.
-func TestShorterAndLonger(t *testing.T) {
-	fields := fieldsOf(samples())
+// TestCutShort cuts every good frame's body at every byte.
+func TestCutShort(t *testing.T) {
 	for _, s := range samples() {
-		body := s.message.AppendBody(nil)
+		body := wire.AppendBody(nil, s.message)
 		for n := range body {
 			if _, err := wire.Parse(s.message.Kind(), body[:n]); !errors.Is(err, firn.ErrInvalid) {
 				t.Errorf("%s cut to %d bytes of %d: got %v, want %v", s.name, n, len(body), err, firn.ErrInvalid)
 			}
-		}
-		count, items := splitArray(body)
-		if count < fields[s.message.Kind()] {
-			continue // the next field is one that was left out
-		}
-		longer := append([]byte{body[0] + 1}, items...)
-		if count >= 15 { // 16 fields need an array with a 16-bit length
-			longer = append([]byte{0xdc, 0, byte(count + 1)}, items...)
-		}
-		longer = append(longer, 0x92, 0xa1, 'x', 0x91, 0xc4, 0x02, 1, 2) // ["x", [h'0102']]
-		m, err := wire.Parse(s.message.Kind(), longer)
-		if err != nil || !reflect.DeepEqual(m, s.message) {
-			t.Errorf("%s with a later field: got %+v (%v), want %+v", s.name, m, err, s.message)
 		}
 	}
 }

@@ -6,9 +6,6 @@ import (
 	"github.com/firndb/firn"
 )
 
-// FeatureViewFeed says that a node has the feed of a view.
-const FeatureViewFeed = "view-feed"
-
 // The limits of a page of a view's feed.
 const (
 	FeedRowsMax = 4096
@@ -16,8 +13,6 @@ const (
 )
 
 // ViewFeed asks for the next page of a view's feed: all rows, then the changed and removed ones.
-//
-//	[view str, checkpoint str, limit uint, wait uint, consistency]
 type ViewFeed struct {
 	View       string
 	Checkpoint string        // of the page before; "": start with all rows
@@ -29,23 +24,7 @@ type ViewFeed struct {
 
 func (*ViewFeed) Kind() Kind { return KindViewFeed }
 
-func (m *ViewFeed) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *ViewFeed) fields(c *codec) {
-	later := c.begin(5)
-	c.string(&m.View)
-	c.string(&m.Checkpoint)
-	c.uint(&m.Limit)
-	c.duration(&m.Wait)
-	c.consistency(&m.Consistency)
-	c.end(later)
-}
-
 // FeedPage answers ViewFeed. A key occurs at most once in it.
-//
-//	[start str, columns array of column, rows array of array of value, removed array of str, checkpoint str,
-//	 caught up bool, pending uint, position uint, version uint, total uint, failed uint, gaps,
-//	 first truncated str]
 type FeedPage struct {
 	// Start says why the feed starts with this page. The reader must then forget the rows that it
 	// has. "": the page continues from the checkpoint.
@@ -64,40 +43,15 @@ type FeedPage struct {
 	Total    uint64        // its rows
 	Failed   uint64        // the rows that it lacks, because they have failed
 
-	Partial, Keyless uint64 // see [firn.ViewGaps]
-	FirstKeyless     string
-	FirstTruncated   string
-	Outdated         bool
-	Rounded          bool
+	Partial        uint64 `wire:"11.0"` // see [firn.ViewGaps]
+	Keyless        uint64 `wire:"11.1"`
+	FirstKeyless   string `wire:"11.2"`
+	FirstTruncated string `wire:"optional"`
+	Outdated       bool   `wire:"11.3"`
+	Rounded        bool   `wire:"11.4,optional"`
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }
-
-func (m *FeedPage) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
-
-func (m *FeedPage) fields(c *codec) {
-	later := c.beginWith(11, max(oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated || m.Rounded), 2*oneIf(m.FirstTruncated != "")))
-	c.string((*string)(&m.Start))
-	list(c, &m.Columns, anyNumber, c.column)
-	c.sqlRows(&m.Rows)
-	list(c, &m.Removed, anyNumber, c.string)
-	c.string(&m.Checkpoint)
-	c.bool(&m.CaughtUp)
-	c.uint(&m.Pending)
-	c.position(&m.Position)
-	c.uint(&m.Version)
-	c.uint(&m.Total)
-	c.uint(&m.Failed)
-	if later > 0 {
-		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless, &m.Outdated, &m.Rounded)
-		later--
-	}
-	if later > 0 {
-		c.string(&m.FirstTruncated)
-		later--
-	}
-	c.end(later)
-}
 
 // Gaps returns what the view lacks at Position. They can change with an empty page.
 func (m *FeedPage) Gaps() firn.ViewGaps {

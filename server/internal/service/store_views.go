@@ -36,7 +36,7 @@ func (s Store) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQL
 type inProcess struct{}
 
 func (inProcess) Encode(result *firn.SQLResult) ([]byte, error) {
-	return (&wire.SQLAnswer{Result: *result}).AppendBody(nil), nil
+	return wire.AppendBody(nil, &wire.SQLAnswer{Result: *result}), nil
 }
 
 func (inProcess) decode(answer io.Reader) (firn.SQLResult, error) {

@@ -20,7 +20,7 @@ func (j job) backup(m *wire.Backup) (wire.Message, error) {
 	if err := j.beginBatch(); err != nil {
 		return nil, err
 	}
-	if err := j.endBatch(wire.FrameOf(j.header.Call, &wire.BackupBegins{Bytes: bytes})); err != nil {
+	if err := j.endBatch(j.frame(&wire.BackupBegins{Bytes: bytes})); err != nil {
 		return nil, err
 	}
 	part := make([]byte, min(batchBytes, int(j.conn.limits.FrameBytes)-itemAround))
@@ -34,7 +34,7 @@ func (j job) backup(m *wire.Backup) (wire.Message, error) {
 				return nil, err
 			}
 			frame := wire.NewBuffer(n + itemAround)
-			frame.B = wire.AppendFrame(frame.B, j.header.Call, &wire.BackupPart{Part: part[:n]})
+			frame.B = j.conn.version.AppendFrame(frame.B, j.header.Call, &wire.BackupPart{Part: part[:n]})
 			if err := j.endBatch(frame); err != nil {
 				return nil, err
 			}
@@ -52,7 +52,7 @@ func (j job) reading() func(bytes uint64) {
 	return func(bytes uint64) {
 		if now := time.Now(); now.Sub(reported) >= progressEvery && j.call.credit.Load() > 0 {
 			reported = now
-			j.spend(wire.FrameOf(j.header.Call, &wire.Progress{Done: bytes}))
+			j.spend(j.frame(&wire.Progress{Done: bytes}))
 		}
 	}
 }

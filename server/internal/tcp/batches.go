@@ -164,7 +164,7 @@ func (b *batches) take() (*wire.Buffer, error) {
 	full := b.frame
 	b.frame = nil
 	if len(b.faults)+len(b.renamed)+len(b.rounded) > 0 {
-		before := wire.FrameOf(b.job.header.Call, &wire.Faults{Faults: b.faults, Renamed: b.renamed, Rounded: b.rounded})
+		before := b.job.frame(&wire.Faults{Faults: b.faults, Renamed: b.renamed, Rounded: b.rounded})
 		b.faults, b.renamed, b.rounded, b.faultBytes = b.faults[:0], b.renamed[:0], b.rounded[:0], 0
 		err := b.job.spend(before)
 		if err == nil {

@@ -170,6 +170,9 @@ const promptBytes = 64 << 10
 // rest.
 func (c *call) long() bool { return c.sent.Load() > promptBytes }
 
+// frame returns a frame of the call, with the fields that the client knows.
+func (j job) frame(m wire.Message) *wire.Buffer { return j.conn.version.FrameOf(j.header.Call, m) }
+
 // put sends one of several frames of an answer.
 func (j job) put(frame *wire.Buffer) error {
 	j.call.sent.Add(int64(len(frame.B)))
@@ -254,14 +257,14 @@ func (j job) end(last wire.Message, err error, began time.Time) {
 // lastFrames returns the frame that ends the call, after the call's last batch if it has one.
 func (j job) lastFrames(last wire.Message) *wire.Buffer {
 	if j.call == nil {
-		return wire.FrameOf(j.header.Call, last)
+		return j.frame(last)
 	}
 	frames := j.call.lastBatch
 	if frames == nil {
 		frames = wire.NewBuffer(wire.SmallBytes)
 	}
 	j.call.sent.Add(int64(len(frames.B)))
-	frames.B = wire.AppendFrame(frames.B, j.header.Call, last)
+	frames.B = j.conn.version.AppendFrame(frames.B, j.header.Call, last)
 	frames.Long = j.call.long() // after the other frames of its answer
 	return frames
 }

@@ -22,14 +22,15 @@ import (
 // conn is a client's connection.
 type conn struct {
 	// Set when the connection is accepted or during the handshake, then only read.
-	server *Server
-	nc     net.Conn
-	ctx    context.Context // ends with the connection; after the handshake it has the caller
-	cancel context.CancelFunc
-	out    *wire.Sender
-	limits wire.Limits
-	meter  *usage.Meter
-	party  fair.Party
+	server  *Server
+	nc      net.Conn
+	ctx     context.Context // ends with the connection; after the handshake it has the caller
+	cancel  context.CancelFunc
+	out     *wire.Sender
+	limits  wire.Limits
+	version wire.Version
+	meter   *usage.Meter
+	party   fair.Party
 
 	// Only for the reading goroutine.
 	in           *bufio.Reader
@@ -111,7 +112,7 @@ func (c *conn) refuse(err *firn.Error) {
 	c.nc.SetDeadline(time.Now().Add(lingerTime))
 	ctx, cancel := context.WithTimeout(c.ctx, lingerTime)
 	defer cancel()
-	if c.out.Send(ctx, wire.FrameOf(0, &wire.Error{Err: err, History: c.shownHistory})) != nil || c.out.Flush(ctx) != nil {
+	if c.out.Send(ctx, c.version.FrameOf(0, &wire.Error{Err: err, History: c.shownHistory})) != nil || c.out.Flush(ctx) != nil {
 		return
 	}
 	linger(c.nc)
@@ -134,7 +135,7 @@ func (c *conn) cutOff() {
 	ctx, cancel := context.WithTimeout(c.ctx, cutOffTime)
 	defer cancel()
 	why := firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight, and a frame on this connection is still incomplete after %v; send it again, faster or in parts", c.server.o.MaxBytesInFlight, c.arriving(time.Now()).Round(time.Millisecond))
-	if c.out.Send(ctx, wire.FrameOf(0, &wire.Error{Err: why})) == nil {
+	if c.out.Send(ctx, c.version.FrameOf(0, &wire.Error{Err: why})) == nil {
 		c.out.Flush(ctx)
 	}
 	c.close()
@@ -255,7 +256,7 @@ func (c *conn) passOver(h wire.Header, left int) error {
 
 // answer sends a frame that ends a call.
 func (c *conn) answer(id uint64, m wire.Message) {
-	frame := wire.FrameOf(id, m)
+	frame := c.version.FrameOf(id, m)
 	c.meter.AddSent(len(frame.B))
 	_ = c.out.Send(c.ctx, frame) // an error means that the connection is lost
 }

@@ -21,7 +21,7 @@ func (j job) erase(m *wire.Erase) (wire.Message, error) {
 	defer stop()
 	reporting.Go(func() {
 		for sleep.For(working, progressEvery) == nil {
-			if j.put(wire.FrameOf(j.header.Call, last.Load())) != nil {
+			if j.put(j.frame(last.Load())) != nil {
 				return // the connection has ended, and so does the call
 			}
 		}
@@ -43,7 +43,7 @@ func erasures(ctx context.Context, b Backend, m *wire.Erasures) list[firn.Erasur
 		items:  b.Erasures(ctx, m.Consistency),
 		credit: m.Credit,
 		size: func(e *firn.Erasure) int {
-			return len((&wire.Erased{Erasure: *e}).AppendBody(nil))
+			return len(wire.AppendBody(nil, &wire.Erased{Erasure: *e}))
 		},
 		message: func(some []firn.Erasure) wire.Message { return &wire.ErasureList{Erasures: some} },
 	}

@@ -63,7 +63,7 @@ func fitting(handle handler) handler {
 		if err != nil {
 			return nil, err
 		}
-		frame := wire.FrameOf(j.header.Call, m)
+		frame := j.frame(m)
 		defer frame.Free()
 		if n := len(frame.B); uint64(n) > j.conn.limits.FrameBytes {
 			return nil, firn.Errorf(firn.ErrTooLarge, "the response needs a frame of %d bytes, but this connection's limit is %d; request a part of the state, or a shorter range", n, j.conn.limits.FrameBytes)

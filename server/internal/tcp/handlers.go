@@ -83,7 +83,7 @@ var handlers = [256]handler{
 	wire.KindDismiss: single(func(ctx context.Context, b Backend, m *wire.Dismiss) (wire.Message, error) {
 		return doneMessage, b.Dismiss(ctx, m)
 	}),
-	wire.KindTransfer: single(func(ctx context.Context, b Backend, m *wire.Named) (wire.Message, error) {
+	wire.KindTransfer: single(func(ctx context.Context, b Backend, m *wire.Transfer) (wire.Message, error) {
 		return doneMessage, b.Transfer(ctx, m.Node)
 	}),
 
@@ -151,7 +151,7 @@ var handlers = [256]handler{
 	})),
 	wire.KindUnpark: single(func(ctx context.Context, b Backend, m *wire.Unpark) (wire.Message, error) {
 		unpark := b.Replay
-		if m.Drop {
+		if m.What == wire.UnparkDrop {
 			unpark = b.Drop
 		}
 		n, err := unpark(ctx, m.Group, m.Which)

@@ -28,9 +28,11 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	if err != nil {
 		return err
 	}
-	if hello.VersionMin > wire.ProtocolVersion || hello.VersionMax < wire.ProtocolVersion {
-		return firn.Errorf(firn.ErrUnsupported, "this node uses protocol version %d, but the client supports versions %d to %d", wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
+	if hello.VersionMin > wire.ProtocolVersion || hello.VersionMax < wire.ProtocolVersionMin {
+		return firn.Errorf(firn.ErrUnsupported, "this node supports protocol versions %d to %d, but the client supports versions %d to %d",
+			wire.ProtocolVersionMin, wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
 	}
+	c.version = min(hello.VersionMax, wire.ProtocolVersion)
 	if err := registry.Refusal(c.nc); err != nil && hello.Client != wire.StatusClient {
 		return err
 	}
@@ -49,9 +51,9 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	c.meter, c.party = c.server.backend.Meter(c.ctx), fair.Of(c.ctx)
 	who := c.server.backend.Identity()
 	c.answer(0, &wire.Welcome{
-		Version: wire.ProtocolVersion, Limits: c.limits,
+		Version: c.version, Limits: c.limits,
 		Node: who.Node, Cluster: who.Cluster, History: who.History,
-		Leader: who.Leader, Release: who.Release, Features: wire.Features(),
+		Leader: who.Leader, Release: who.Release, Features: c.version.Features(),
 		KeepAlive: o.KeepAlive,
 	})
 	c.nc.SetDeadline(time.Time{})

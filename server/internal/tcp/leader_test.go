@@ -261,7 +261,7 @@ func TestFrozenNode(t *testing.T) {
 				return
 			}
 			hung.Add(1)
-			welcome := &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Features(), Leader: frozen.Addr().String()}
+			welcome := &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Version(1).Features(), Leader: frozen.Addr().String()}
 			nc.Write(wire.AppendFrame(nil, 0, welcome))
 			defer nc.Close()
 		}

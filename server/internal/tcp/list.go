@@ -31,7 +31,7 @@ func (l list[T]) answer(j job) (wire.Message, error) {
 		if err := j.beginBatch(); err != nil {
 			return err
 		}
-		frame := wire.FrameOf(j.header.Call, l.message(some))
+		frame := j.frame(l.message(some))
 		some, bytes = some[:0], 0
 		return j.endBatch(frame)
 	}

@@ -17,7 +17,7 @@ func (j job) load(m *wire.Load) (wire.Message, error) {
 		Version: loading.Version, Revision: loading.Revision, Position: loading.Position, Open: loading.Open,
 		Partial: loading.Partial, Snapshot: loading.Snapshot,
 	}
-	if err := j.endBatch(wire.FrameOf(j.header.Call, &found)); err != nil {
+	if err := j.endBatch(j.frame(&found)); err != nil {
 		return nil, err
 	}
 	return j.send(loading.Records)

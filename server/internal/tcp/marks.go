@@ -12,7 +12,7 @@ func (j job) sendMark(m *firn.Mark) error {
 	if err := j.beginBatch(); err != nil {
 		return err
 	}
-	return j.endBatch(wire.FrameOf(j.header.Call, &wire.Marks{Marks: []firn.Mark{*m}}))
+	return j.endBatch(j.frame(&wire.Marks{Marks: []firn.Mark{*m}}))
 }
 
 // markFirst sends the mark of a read as soon as the read has set it. A client that has any of the

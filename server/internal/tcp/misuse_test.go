@@ -34,7 +34,7 @@ func TestStrangers(t *testing.T) {
 	frame := wire.AppendFrame(nil, 0, hello)
 	huge := bytes.Clone(frame)
 	binary.BigEndian.PutUint32(huge, 1<<32-1)
-	late := wire.AppendFrame(nil, 0, &wire.Hello{VersionMin: 2, VersionMax: 9})
+	late := wire.AppendFrame(nil, 0, &wire.Hello{VersionMin: wire.ProtocolVersion + 1, VersionMax: 9})
 	for _, stranger := range []struct {
 		name  string
 		bytes []byte

@@ -50,7 +50,7 @@ func TestAPausedLeader(t *testing.T) {
 					io.Copy(io.Discard, nc)
 				}()
 				go func() {
-					_, _ = nc.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Features(), Node: "a", Leader: paused}))
+					_, _ = nc.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Version(1).Features(), Node: "a", Leader: paused}))
 				}()
 			}
 		}()

@@ -27,7 +27,7 @@ func (j job) sql(m *wire.SQL) (wire.Message, error) {
 	}
 	s.sending.used.Add(int64(held))
 	defer s.sending.give(held)
-	return j.sqlFrames().split(&result, func(rows *wire.SQLRows) error { return j.spend(wire.FrameOf(j.header.Call, rows)) })
+	return j.sqlFrames().split(&result, func(rows *wire.SQLRows) error { return j.spend(j.frame(rows)) })
 }
 
 // watchSQL answers WatchSQL, until the client cancels or the node stops.
@@ -41,7 +41,7 @@ func (j job) watchSQL(m *wire.WatchSQL) (wire.Message, error) {
 			return nil, err
 		}
 		if answer == nil { // each frame of an answer renews the client's deadline
-			if err := j.spend(wire.FrameOf(j.header.Call, &wire.SQLRows{})); err != nil {
+			if err := j.spend(j.frame(&wire.SQLRows{})); err != nil {
 				return nil, err
 			}
 			continue
@@ -95,21 +95,24 @@ func (j job) relayFrame(h wire.Header, body io.Reader) error {
 	return j.spend(frame)
 }
 
-// sqlFrames divides answers into frames of a connection's size.
-type sqlFrames struct{ frameBytes int }
+// sqlFrames divides answers into frames of a connection's size and version.
+type sqlFrames struct {
+	frameBytes int
+	version    wire.Version
+}
 
-func (j job) sqlFrames() sqlFrames { return sqlFrames{int(j.conn.limits.FrameBytes)} }
+func (j job) sqlFrames() sqlFrames { return sqlFrames{int(j.conn.limits.FrameBytes), j.conn.version} }
 
 // Encode returns the frames of an answer, without the number of a call.
 func (f sqlFrames) Encode(result *firn.SQLResult) (frames []byte, _ error) {
 	last, err := f.split(result, func(rows *wire.SQLRows) error {
-		frames = wire.AppendFrame(frames, 0, rows)
+		frames = f.version.AppendFrame(frames, 0, rows)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return wire.AppendFrame(frames, 0, last), nil
+	return f.version.AppendFrame(frames, 0, last), nil
 }
 
 // split passes on the rows of a long answer, and returns the message that completes it.
@@ -118,7 +121,7 @@ func (f sqlFrames) split(result *firn.SQLResult, send func(*wire.SQLRows) error)
 	last.Result.Rows = nil
 	frameMax := f.frameBytes - itemAround
 	room := min(batchBytes, frameMax)
-	withoutRows := wire.FrameOf(0, last)
+	withoutRows := f.version.FrameOf(0, last)
 	head := len(withoutRows.B) - wire.HeaderBytes
 	withoutRows.Free()
 	if head > frameMax {

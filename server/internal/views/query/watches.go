@@ -27,7 +27,7 @@ type watchKey struct {
 
 func newWatchKey(q firn.SQLQuery, encoding Encoding) watchKey {
 	q.Consistency = firn.Consistency{Local: isLocal(q.Consistency)} // a position matters only for the first answer
-	return watchKey{string((&wire.SQL{Query: q}).AppendBody(nil)), encoding}
+	return watchKey{string(wire.AppendBody(nil, &wire.SQL{Query: q})), encoding}
 }
 
 func (k watchKey) weight() int { return 1 + len(k.query)/watchQueryBytes }

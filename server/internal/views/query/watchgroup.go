@@ -258,10 +258,10 @@ func digestOf(result firn.SQLResult) digest {
 	hash := sha256.New()
 	var buffer []byte
 	for rows := range slices.Chunk(result.Rows, rowsAtOnce) {
-		buffer = (&wire.SQLRows{Rows: rows}).AppendBody(buffer[:0])
+		buffer = wire.AppendBody(buffer[:0], &wire.SQLRows{Rows: rows})
 		hash.Write(buffer)
 	}
 	result.Rows, result.Position = nil, 0
-	hash.Write((&wire.SQLAnswer{Result: result}).AppendBody(buffer[:0]))
+	hash.Write(wire.AppendBody(buffer[:0], &wire.SQLAnswer{Result: result}))
 	return digest(hash.Sum(nil))
 }
