@@ -10,9 +10,10 @@ const (
 
 // ClockStatus is a reading of a test clock.
 type ClockStatus struct {
-	Now             time.Time
-	Ahead           time.Duration // of the machine's clock: the sum of all advances
-	SchedulesPaused bool          // so an advance fires none
+	Now time.Time `json:"now"`
+	// The sum of all advances, such as 336h0m0s
+	Ahead           time.Duration `json:"ahead" openapi:"type: string"`
+	SchedulesPaused bool          `json:"schedules_paused"` // Schedules are paused, so an advance fires none
 }
 
 // Advance moves a test clock forward. The clock stops at each due time on the way, until the

@@ -135,16 +135,16 @@ func (c *Condition) CheckAfter(head Position, history ID) error {
 }
 
 // ConditionError describes a [Condition] that failed.
+//
+// The first event that matches a `failIfEventsMatch`.
 type ConditionError struct {
-	Index int      // among the conditions of the append, from 0
-	Head  Position // of the store when the condition was judged
-
-	// The first event that matches.
-	Position Position
-	Stream   string
-	Revision Revision
-	Type     string // as stored
-	ID       ID
+	Index    int      `json:"index"` // The index of the failed condition among those of the append (`failIfEventsMatch`), from 0
+	Head     Position `json:"head"`  // The head position at the time of the check
+	Position Position `json:"position"`
+	Stream   string   `json:"stream"`
+	Revision Revision `json:"revision"`
+	Type     string   `json:"type"` // As stored
+	ID       ID       `json:"id"`
 }
 
 func (c *ConditionError) Error() string {

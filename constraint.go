@@ -23,26 +23,27 @@ func (t ConstraintType) Describe(name string) string {
 }
 
 // ConstraintError describes an append that a fold with constraints has refused. Its kind is ErrInvalid.
+//
+// The constraint of a fold that has refused an append. The error's kind is `invalid`.
 type ConstraintError struct {
-	Name   string // of the constraint; "": the fold's rule has failed on the event, as for a missing field
-	Fold   string
-	Stream string
+	Name   string `json:"name"` // The constraint's name. Empty if the fold's rule has failed on the event, as for a missing field
+	Fold   string `json:"fold"`
+	Stream string `json:"stream"`
 
-	// Index is that of the refused event among all events of the append, from 0. Conserved and unique
-	// constraints look at whole appends, so for them it is the last event for Stream.
-	Index int
+	// The index of the refused event among all events of the append, from 0. Conserved and unique constraints look at
+	// whole appends, so for them it is the stream's last event
+	Index int `json:"index"`
 
-	// Type says that a unique value is taken, or that a quantity's changes do not sum to zero. It is ""
-	// for all other refusals, also if the expression of such a constraint has failed.
-	Type ConstraintType
+	// Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero. It is not set if the
+	// expression of such a constraint has failed
+	Type ConstraintType `json:"type,omitempty" openapi:"type: string, enum: [conserved, unique]"`
 
-	// Holder is the stream that has the unique value. It is "" unless the caller may read that stream.
-	Holder string
+	Holder string `json:"holder,omitempty"` // The stream that has the unique value, if the caller may read it
 
-	// Difference is the sum of the append's changes to a conserved quantity, as a decimal such as -12.5.
-	// Currency is its key, if the quantity is an object. Both are "" unless the caller may read all
-	// streams of the append that have the quantity.
-	Difference, Currency string
+	// The sum of the append's changes to a conserved quantity, as a decimal such as -12.5, if the caller may read all of
+	// their streams
+	Difference string `json:"difference,omitempty"`
+	Currency   string `json:"currency,omitempty"` // The currency of the difference, if the quantity has several
 }
 
 func (c *ConstraintError) Error() string {

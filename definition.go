@@ -53,34 +53,36 @@ func (c DefinitionClass) String() string {
 
 // Definition is one version of a definition.
 type Definition struct {
-	Class    DefinitionClass
-	Name     string
-	Version  uint64   // from 1; each change adds one
-	Position Position // of the event in $definitions that records this version
-	Time     time.Time
-	Actor    string
-	Source   []byte // the text as it was given; empty: this version ended the definition
+	Class    DefinitionClass `json:"class,omitzero" openapi:"-"`
+	Name     string          `json:"name"`
+	Version  uint64          `json:"version"`  // From 1. Each change adds one
+	Position Position        `json:"position"` // The position of the event in $definitions that records this version
+	Time     time.Time       `json:"time"`
+	Actor    string          `json:"actor,omitzero"`
+	Source   []byte          `json:"source"` // The text as it was given. Empty if this version deleted the definition
 
-	// Numbers is set for folds, views and upcasters, unless the version deletes them. It says
-	// how their rules compute.
-	Numbers Numbers
+	// The arithmetic that the rules of a fold, view or upcaster use. It is not set if the version deletes them
+	Numbers Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
 
-	Applied bool // a [Deployment] has made this version
+	Applied bool `json:"applied,omitzero"` // A deployment, such as `firn apply`, created this version
 }
 
 // DefineOptions are for a change of a fold, an upcaster, a user or a role.
 type DefineOptions struct {
-	// Numbers is for a source that states none. By default a name keeps the numbers that it has,
-	// and a new name gets decimal ones.
-	Numbers Numbers
+	// The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its
+	// setting, and a new definition gets `decimal`
+	Numbers Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
 
-	// Force switches the numbers even if snapshots that cannot be computed again depend on them. For a
-	// user or a role, it accepts a prefix that looks like a slip.
-	Force bool
+	// Change the arithmetic even if snapshots that cannot be recomputed depend on it
+	//
+	// For a user or a role, it accepts a prefix that looks like a slip.
+	Force bool `json:"force,omitzero"`
 
-	// Weaken allows a change after which a category is no longer permanent, or that removes or changes
-	// a constraint, or a rule or an upcaster's step on which one depends. Otherwise that is ErrInvalid.
-	Weaken bool
+	// Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on
+	// which one depends
+	//
+	// Otherwise that is ErrInvalid.
+	Weaken bool `json:"weaken,omitzero"`
 }
 
 // Definitions is implemented by stores that keep folds, views, upcasters, schemas, users

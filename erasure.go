@@ -34,35 +34,35 @@ type Eraser interface {
 	Erasures(ctx context.Context, c Consistency) iter.Seq2[Erasure, error]
 }
 
-// EraseRequest says what to erase. It has one of Stream, Subject and StreamPrefixes.
+// EraseRequest says what to erase.
+//
+// Give one of `stream`, `subject` and `stream_prefixes`.
 type EraseRequest struct {
-	ID ID // zero: a new one. A request with a known id returns that erasure
+	ID ID `json:"id,omitzero"` // A request with a known id returns that erasure. The default is a new id
 
-	// Stream is tombstoned, its events lose all their content, and the schedules that would
-	// append to it are cancelled.
-	Stream string
+	// The stream to erase. It is tombstoned, its events lose their content, and the schedules that append to it are cancelled
+	Stream string `json:"stream,omitzero"`
 
-	// Subject is a tag, such as "customer:78". In all events with this tag, the fields that
-	// upcasters declare as personal are replaced.
-	Subject string
+	// A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal
+	Subject string `json:"subject,omitzero"`
 
-	// Prefix limits the erasure of a Subject to the streams whose names begin with it, such as
-	// those of one tenant.
-	Prefix string
+	// Erase the subject only in streams whose names begin with this, such as those of one tenant
+	//
+	// HTTP refuses an empty prefix, because a variable that is not set must not widen an erasure.
+	Prefix string `json:"prefix,omitzero" empty:"refused" openapi:"minLength: 1"`
 
-	DryRun bool // only say what would change
-	Purge  bool // clean the nodes' files at once, and wait for that
+	DryRun bool `json:"dry_run,omitzero"` // Only report what would change
+	Purge  bool `json:"purge,omitzero"`   // Remove the data from the nodes' files immediately, and wait until that is done
 
-	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
-	// the stream's state loses those events. It also replaces values on which the constraints of a
-	// fold depend. With StreamPrefixes it accepts a prefix that matches nothing, is a whole category,
-	// or ends in a letter or digit.
-	Force bool
+	// Also delete snapshots that cannot be recomputed because they cover hidden events, so that the stream's state loses
+	// those events. Also replace values on which a fold's constraints depend. With stream prefixes, accept a prefix that
+	// matches nothing, is a whole category, or ends in a letter or digit
+	Force bool `json:"force,omitzero"`
 
-	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased
-	// like Stream, and loses its metadata. [Memory] refuses it.
-	// It is a pointer so that requests can be compared.
-	StreamPrefixes *[]string
+	// Erase every stream that begins with one of these, with its metadata and schedules
+	//
+	// This removes a tenant. [Memory] refuses it. It is a pointer so that requests can be compared.
+	StreamPrefixes *[]string `json:"stream_prefixes,omitzero" openapi:"minItems: 1, maxItems: 256"`
 }
 
 // Check returns an error if the request itself is invalid.

@@ -153,41 +153,41 @@ func Stale(void, of int) *Error {
 
 // GroupInfo describes the progress and the load of a group.
 type GroupInfo struct {
-	Group     Group
-	Passed    Position // every matching event up to here is acknowledged, skipped, parked, or waits for a parked one of its stream
-	Head      Position // of the store, when Passed was read
-	Lag       uint64   // matching events after Passed that are not settled; an estimate unless LagExact is set
-	LagExact  bool
-	LagTime   time.Duration // age of the oldest matching event that is not settled
-	InFlight  uint64        // delivered and not settled
-	Retrying  uint64        // waiting for another attempt
-	Parked    uint64        // parked events
-	Waiting   uint64        // streams that wait for a parked event
-	Consumers uint32
-	Delivered float64 // events per second over the last minute
-	Settled   float64 // likewise, for answers
-	Hidden    uint64  // events that were deleted, truncated or expired before the group handled them
+	Group     Group         `json:"group" openapi:"-"`
+	Passed    Position      `json:"passed"`      // Every matching event up to this position is done, parked, or waiting for a parked event
+	Head      Position      `json:"head"`        // The store's head position at that time
+	Lag       uint64        `json:"lag"`         // The number of matching events that are not done yet
+	LagExact  bool          `json:"lag_exact"`   // If false, the lag is an estimate
+	LagTime   time.Duration `json:"lag_seconds"` // The age of the oldest matching event that is not done yet
+	InFlight  uint64        `json:"in_flight"`   // The number of events that are delivered and not settled
+	Retrying  uint64        `json:"retrying"`    // The number of events that are waiting for another attempt
+	Parked    uint64        `json:"parked"`
+	Waiting   uint64        `json:"waiting_streams"`      // The number of streams that are waiting for a parked event
+	Consumers uint32        `json:"consumers"`            // An HTTP worker is counted while it is waiting for deliveries or holds any
+	Delivered float64       `json:"delivered_per_second"` // Deliveries per second over the last minute
+	Settled   float64       `json:"settled_per_second"`   // Answers per second over the last minute
+	Hidden    uint64        `json:"hidden"`               // Events that were deleted, truncated or expired before the group handled them
 
-	// Checkpoint is the position after which a new filter applies, if that is not Passed; otherwise
-	// it is 0. The group is further than Passed while an earlier event is in flight or being retried.
-	Checkpoint Position
+	// The position after which a new filter applies. It is set only if the group is further than the position that it has
+	// passed, as it is while an earlier event is in flight or being retried
+	Checkpoint Position `json:"checkpoint,omitempty"`
 
-	// WaitingEvents are the events that wait for a parked one. Lag does not include them.
-	WaitingEvents    uint64
-	WaitingEstimated bool // WaitingEvents is from an earlier or incomplete count
+	// The number of events that are waiting for a parked event. They are not part of the lag
+	WaitingEvents    uint64 `json:"waiting_events" openapi:"required: false"`
+	WaitingEstimated bool   `json:"waiting_estimated,omitempty"` // That number is from an earlier or incomplete count
 }
 
 // ParkedEvent is an event that a group has set aside.
 type ParkedEvent struct {
-	Stream   string
-	Revision Revision
-	Position Position
-	ID       ID
-	Type     string
-	Attempts uint32
-	Reason   string
-	Time     time.Time // when it was parked
-	Behind   uint64    // matching events of the stream that wait for this one
+	Stream   string    `json:"stream"`
+	Revision Revision  `json:"revision"`
+	Position Position  `json:"position"`
+	ID       ID        `json:"id"`
+	Type     string    `json:"type"`
+	Attempts uint32    `json:"attempts"`
+	Reason   string    `json:"reason"`
+	Time     time.Time `json:"time"`   // When it was parked
+	Behind   uint64    `json:"behind"` // The number of events in its stream that are waiting for it
 }
 
 // ParkedSelection selects parked events of a group. Exactly one field is set.
@@ -201,8 +201,9 @@ type ParkedSelection struct {
 
 // Rewound is the effect of [Groups.Rewind].
 type Rewound struct {
-	From, To    Position // the group's Passed before and after
-	Redelivered uint64   // matching events that are delivered again
+	From        Position `json:"from"`        // The position that the group had passed before
+	To          Position `json:"to"`          // The position that it has passed afterwards
+	Redelivered uint64   `json:"redelivered"` // The number of matching events that are delivered again
 }
 
 // Groups is implemented by stores that keep consumer groups. When a call that
@@ -244,9 +245,9 @@ const IdleRetryWait = time.Second
 // Idle describes consumer groups that have nothing to deliver and nothing in flight. Its counts are
 // those of the events that the groups have not handled, summed over the groups.
 type Idle struct {
-	Parked    uint64
-	Retrying  uint64    // their next attempt is more than IdleRetryWait away
-	NextRetry time.Time // zero: there is none
+	Parked    uint64    `json:"parked"`              // The number of parked events in all of the groups
+	Retrying  uint64    `json:"retrying"`            // The number of events whose next attempt is more than a second away
+	NextRetry time.Time `json:"next_retry,omitzero"` // It is not set if there is none
 }
 
 // UnsettledMax limits the events in flight that [Unsettled] lists, and likewise those to be retried.

@@ -62,17 +62,16 @@ func (r *Redelivery) isReversed() bool {
 
 // Redelivered counts the events that a [Redelivery] has selected, by the state that they had.
 type Redelivered struct {
-	Handled  uint64 // or dropped, or passed: they are delivered again
-	Parked   uint64 // they are replayed, and the events that wait for them follow
-	Retrying uint64 // they are delivered at once, from attempt 1
-	Waiting  uint64 // they are delivered ahead of the parked event that they wait for
-	Pending  uint64 // they are in flight or on their way already, and are not delivered twice
+	Handled  uint64 `json:"handled"`  // Handled, dropped or passed. They are delivered again
+	Parked   uint64 `json:"parked"`   // They are replayed, and the events that wait for them follow
+	Retrying uint64 `json:"retrying"` // They are delivered at once, from attempt 1
+	Waiting  uint64 `json:"waiting"`  // They are delivered ahead of the parked event that they wait for
+	Pending  uint64 `json:"pending"`  // In flight or yet to come. They are delivered only once
 
-	Through Position // up to which events were selected
+	Through Position `json:"through"` // The position up to which events were selected
 
-	// Estimated says that the counts may be too high. The group is a persistent subscription of a
-	// KurrentDB client, which skips the events outside its own filter when they are delivered.
-	Estimated bool
+	// Fewer may arrive, because a KurrentDB subscription skips the events outside its own filter
+	Estimated bool `json:"estimated,omitempty"`
 }
 
 // Count returns the number of selected events.

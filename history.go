@@ -102,16 +102,21 @@ type BlamedField struct {
 
 // EventInfo identifies an event in a report.
 type EventInfo struct {
-	Revision Revision
-	Position Position
-	Time     time.Time
-	ID       ID
-	Type     string
-	Actor    string // the authenticated user; if there was none, the same as ClaimedActor
+	Revision Revision  `json:"revision"`
+	Position Position  `json:"position"`
+	Time     time.Time `json:"time"`
+	ID       ID        `json:"id"`
+	Type     string    `json:"type"`
 
-	// ClaimedActor is the member "actor" of the event's metadata, which its writer can
-	// set to anything. It is "" if there is none, or if it names the authenticated user.
-	ClaimedActor string
+	// The authenticated user
+	//
+	// If there was none, it is the same as ClaimedActor.
+	Actor string `json:"actor,omitzero"`
+
+	// The name in the event's metadata, which is not verified
+	//
+	// It is the metadata's field "actor", and "" if there is none, or if it names the authenticated user.
+	ClaimedActor string `json:"claimed_actor,omitzero"`
 }
 
 // BisectQuery asks for the first event after which a condition on the state

@@ -51,27 +51,28 @@ type StreamSchedule struct {
 
 // StreamGroup says where a consumer group stands with the events of one stream.
 type StreamGroup struct {
-	Group      string
-	Paused     bool
-	Consumers  uint32
-	MayConsume bool // the caller may replay, drop and redeliver
+	Group      string `json:"group"`
+	Paused     bool   `json:"paused"`
+	Consumers  uint32 `json:"consumers"`
+	MayConsume bool   `json:"may_consume"` // The caller may replay, drop and redeliver
 
-	Events []EventStatus // by revision; only events that the group selects or has parked
-	More   bool          // there may be further unhandled events
+	Events []EventStatus `json:"events" openapi:"-"` // The events that the group selects or has parked, by revision
+	More   bool          `json:"more"`               // There may be further unhandled events
 }
 
 // EventStatus is the state of an event in a consumer group.
 type EventStatus struct {
-	Revision Revision
-	Position Position
-	ID       ID     // zero if the event is hidden
-	Type     string // "" if the event is hidden
+	Revision Revision `json:"revision"`
+	Position Position `json:"position"`
+	ID       ID       `json:"id,omitzero"`   // It is not set if the event is hidden
+	Type     string   `json:"type,omitzero"` // It is not set if the event is hidden
 
-	State     DeliveryState
-	Failures  uint32    // attempts that have failed
-	LastError string    // "": there is none, or the event was erased or hidden since
-	Time      time.Time // the end of its lease, its next attempt, or when it was parked or dropped; else zero
-	WaitsFor  Revision  // for DeliveryWaiting: the event of this stream that is delivered first
+	// `pending`, `in_flight`, `retrying`, `parked`, `waiting`, `handled`, `dropped` or `passed`
+	State     DeliveryState `json:"state"`
+	Failures  uint32        `json:"failures"`      // The number of failed attempts
+	LastError string        `json:"last_error"`    // Empty if there was no error, or if the event has since been erased or hidden
+	Time      time.Time     `json:"time,omitzero"` // The end of its lease, its next attempt, or when it was parked or dropped
+	WaitsFor  Revision      `json:"waits_for"`     // If it is waiting: the revision of the parked or retrying event that comes first
 }
 
 // DeliveryState is what a consumer group has done with an event.

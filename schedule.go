@@ -111,15 +111,17 @@ func ScheduleWithheld(key string) *Error {
 	return Errorf(ErrForbidden, "the schedule %.128q has events or conditions that you may not read, so you cannot set it again; ask a user who may, or set a new one", key)
 }
 
-// ScheduleStatus describes the schedules of a store as a whole. The counts, and Next,
-// are zero for callers who have neither [RightMetrics] nor the right to append to every
-// stream.
+// ScheduleStatus describes the schedules of a store as a whole.
+//
+// The counts are 0, and there is no next due time, unless the caller is allowed to see metrics or to
+// append to every stream.
 type ScheduleStatus struct {
-	Paused bool
-	Now    time.Time // the time by which the node that answered would judge what is due
-	Next   time.Time // the earliest due time of a pending schedule; zero: there is none
-
-	Pending, Skipped, Failed uint64 // keys whose latest schedule is in this state
+	Paused  bool      `json:"paused"`
+	Now     time.Time `json:"time"`              // The current time on the node, by which it decides what is due
+	Next    time.Time `json:"next_due,omitzero"` // The earliest due time of a pending schedule
+	Pending uint64    `json:"pending"`           // The number of keys whose latest schedule is pending
+	Skipped uint64    `json:"skipped"`
+	Failed  uint64    `json:"failed"`
 }
 
 // SchedulesStream is the system stream that records each change of a schedule, with a
@@ -313,20 +315,20 @@ func hasDrafts(w Write) bool { return len(w.Drafts) > 0 }
 // as it is afterwards. For a cancellation, State is ScheduleCancelled, or ScheduleNone,
 // or says what came first, such as ScheduleFired.
 type ScheduleResult struct {
-	Key      string
-	ID       ID // of the setting
-	State    ScheduleState
-	Due      time.Time
-	Position Position // of its last change; if it has fired, of its last event
-	Overdue  bool     // it is pending and its time has come, so it fires at once unless schedules are paused
-	Repeated bool     // the operation was made before; the result is about the schedule that it found then
-
-	// Doomed says why the schedule that was set will be skipped, if that is already certain.
-	Doomed string
-
-	// Warning says what else the caller may not expect of the schedule that was set: that new times add
-	// or drop a firing, that it leaves out short months, or that a fold is certain to refuse its events.
-	Warning string
+	Key   string        `json:"key"`
+	State ScheduleState `json:"state" openapi:"$ref: ScheduleState"`
+	Due   time.Time     `json:"due,omitzero"`
+	// The position of the schedule's last change, or of the last event that it appended
+	Position Position `json:"position,omitzero"`
+	// The id of the change that set the schedule. It is the causation id of the scheduled events
+	ID ID `json:"id,omitzero"`
+	// The due time has passed, so the schedule fires immediately unless schedules are paused
+	Overdue  bool   `json:"overdue"`
+	Repeated bool   `json:"repeated"`        // An earlier attempt made the change, and this describes the schedule that it found
+	Doomed   string `json:"doomed,omitzero"` // Why the schedule that was set will be skipped, if that is already certain
+	// What else may be unexpected about the schedule that was set: new times that add or drop a firing,
+	// months that it leaves out, or a fold that is certain to refuse its events
+	Warning string `json:"warning,omitzero"`
 }
 
 // ScheduleIDReused returns the error for an operation with the id of a different one.

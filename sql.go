@@ -52,10 +52,14 @@ type SQLResult struct {
 	Elapsed time.Duration
 }
 
-// SQLWarning says why an answer may be incomplete, or not what the statement's author meant.
+// SQLWarning is a part of a [SQLResult].
+//
+// Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
 type SQLWarning struct {
-	Kind    SQLWarningKind
-	Message string // the cause, and what to do
+	// `failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`,
+	// `statement` or `measurement`. The last never fails a query. Later releases may add kinds
+	Kind    SQLWarningKind `json:"kind"`
+	Message string         `json:"message"` // The cause, and what to do
 }
 
 // SQLWarningKind lets programs tell warnings apart. Later releases may add kinds.
@@ -89,16 +93,16 @@ type ViewUsed struct {
 
 // Column is a column of a view or of an answer.
 type Column struct {
-	Name string
-	Type ColumnType // in an answer, "" if the column is computed and its values have no one type
+	Name string     `json:"name"`
+	Type ColumnType `json:"type"` // Empty only in a SQL result, for a computed column whose values have no common type
 
 	// StaticType is the type that follows from the statement alone, whatever rows it finds;
 	// "": none is evident. Only the columns of an answer have one.
-	StaticType ColumnType
+	StaticType ColumnType `json:"static_type,omitzero" openapi:"-"`
 
 	// Scale is the number of places for a decimal in a format with a fixed schema, such as Parquet.
 	// It follows from the statement too, and is 0 unless StaticType is [DecimalColumn].
-	Scale int
+	Scale int `json:"scale,omitzero" openapi:"-"`
 }
 
 // The scales of decimals. Other databases have 38 digits and add the scales of factors, so they can
@@ -198,20 +202,20 @@ const SlowQueriesMax = 200
 
 // SlowQueries are the SQL queries that have taken long on one node, since its start.
 type SlowQueries struct {
-	Node      string
-	Threshold time.Duration // from which a query is slow
-	Total     uint64        // may be more than are kept
-	Latest    []SlowQuery   // the newest first
+	Node      string        `json:"node"`
+	Threshold time.Duration `json:"threshold_ms"` // The duration at which a query counts as slow
+	Total     uint64        `json:"total"`        // The number of slow queries since the node started. It keeps the latest 200
+	Latest    []SlowQuery   `json:"queries"`      // Newest first
 }
 
 // SlowQuery is one run of a query. It has no argument and no literal, because those may be personal.
 type SlowQuery struct {
-	Time      time.Time // when it ended
-	Elapsed   time.Duration
-	Statement string // with ? for each literal, and without comments
-	Result    string // "ok", "cancelled", or the name of the error's [Kind]
-	Rows      uint64
-	User      string // "": the store has no users
-	Client    string // its address; "": it is in the node's process
-	Watch     bool   // a watch ran it; User and Client are those of the first who watched it
+	Time      time.Time     `json:"time"` // When it ended
+	Elapsed   time.Duration `json:"elapsed_ms"`
+	Result    string        `json:"result"` // `ok`, `cancelled`, or the kind of its error
+	Rows      uint64        `json:"rows"`
+	User      string        `json:"user"`      // Empty in a store without users
+	Client    string        `json:"client"`    // The address of the caller's connection. Empty if the caller is in the node's process
+	Watch     bool          `json:"watch"`     // The query was one run of a watch. The user and the client are those who first watched it
+	Statement string        `json:"statement"` // With `?` for each literal, and without comments
 }

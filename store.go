@@ -141,36 +141,40 @@ func Check(stream string, expect Expectation) Write {
 
 // Appended is the result of an append.
 type Appended struct {
-	Writes   []Written // one for each write with drafts, in the order given
-	Position Position  // of the last event; for an append without drafts, the head when its conditions were checked
-	Time     time.Time // when the events were recorded; zero for an append without drafts
-	Repeated bool      // an earlier append had stored the events; this is its result
-	Hidden   bool      // Repeated, and some of the events can no longer be read: some were truncated, have expired, or were deleted
+	Writes   []Written `json:"writes"`           // One for each stream that was written, in the order given
+	Position Position  `json:"position"`         // The position of the last event, or without events, the position at which the conditions held
+	Time     time.Time `json:"time,omitzero"`    // When the events were recorded. It is not set if there are none
+	Repeated bool      `json:"repeated"`         // An earlier attempt stored the events, and this is its result
+	Hidden   bool      `json:"hidden,omitempty"` // Some events of that attempt can no longer be read: they were truncated or deleted, or have expired
+
+	Schedules []ScheduleResult `json:"schedules,omitempty"` // One result for each schedule change, in the order given
 
 	// InputUnchecked says that package client/aggregate has taken a command for a retry without comparing
 	// its input, because the first attempt had none, was stored by an earlier release, or was erased.
-	InputUnchecked bool
+	InputUnchecked bool `json:"input_unchecked,omitempty" openapi:"-"`
 
 	// RetryAssumed says that package client/aggregate has taken a command for a retry, although the
 	// events with its id may be another command's: they have no mark, or were scavenged.
-	RetryAssumed bool
+	RetryAssumed bool `json:"retry_assumed,omitempty" openapi:"-"`
 
-	// LastUnchecked names a stream whose removed events could not be compared with a [Command]'s Last.
-	// If one of them matched, the decision has not seen the last match.
-	// It is also set, to a pattern such as "order-*", if the query lacks the new name of a renamed type.
-	LastUnchecked string
-
-	Schedules []ScheduleResult // one for each operation on a schedule, in the order given
+	// A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`
+	//
+	// If one of them matched the Last of the [Command], the decision has not seen the last match. It is a
+	// pattern, such as "order-*", if the query lacks the new name of a renamed type.
+	LastUnchecked string `json:"last_unchecked,omitempty"`
 }
 
 // Written is the part of [Appended] that concerns one write.
+//
+// The events of one stream. Events of the append's other streams can be between its first and its last
+// position.
 type Written struct {
-	Stream        string
-	FirstRevision Revision
-	LastRevision  Revision
-	FirstPosition Position
-	LastPosition  Position
-	IDs           []ID
+	Stream        string   `json:"stream"`
+	FirstRevision Revision `json:"first_revision"`
+	LastRevision  Revision `json:"last_revision"`
+	FirstPosition Position `json:"first_position"`
+	LastPosition  Position `json:"last_position"`
+	IDs           []ID     `json:"ids"`
 }
 
 // Dated is implemented by stores that can record events with a time in the

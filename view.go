@@ -50,34 +50,37 @@ type Views interface {
 
 // View describes a view on one node.
 type View struct {
-	Name     string
-	Follows  []string // the prefixes of the streams that it folds, such as "permit-"
-	Columns  []Column // of the version that answers, or else of the one that is being built
-	History  bool     // it keeps the earlier versions of its rows
-	Version  uint64   // of the definition that answers queries; 0: none does yet
-	Position Position // up to which that version has folded
-	Lag      uint64   // positions between Position and the node's head
-	Rows     uint64
-	Failed   uint64 // rows that a failing event has removed, and events whose key has failed
+	Name     string   `json:"name"`
+	Follows  []string `json:"follows"`  // The prefixes of the streams that it folds, such as `permit-`
+	Columns  []Column `json:"columns"`  // The columns of the version that serves queries, or else of the one that is being built
+	History  bool     `json:"history"`  // Whether the view keeps earlier versions of its rows
+	Version  uint64   `json:"version"`  // The definition version that serves queries, or 0 if no version does yet
+	Position Position `json:"position"` // The position up to which that version has processed events
+	Lag      uint64   `json:"lag"`      // How many positions the view is behind this node's head position
+	Rows     uint64   `json:"rows"`
+	Failed   uint64   `json:"failed"` // Rows that were removed because an event failed, and events whose key could not be computed
 
-	Building *ViewBuild // the version that will answer next; nil: there is none
-	Trouble  string     // why the view makes no progress on this node; "": it does
+	Building *ViewBuild `json:"building,omitzero"` // nil if no version is being built
+	Trouble  string     `json:"trouble,omitzero"`  // Why the view is not making progress on this node
 
-	Partial, Keyless uint64 // see [ViewGaps]
-	FirstKeyless     string
-	FirstTruncated   string
-	Outdated         bool
-	Rounded          bool
+	Partial      uint64 `json:"partial"`                // Rows that lack the beginning of a stream
+	Keyless      uint64 `json:"keyless"`                // Events that have a rule but no key, and so are in no row
+	FirstKeyless string `json:"first_keyless,omitzero"` // A readable description of the first keyless event
+	Outdated     bool   `json:"outdated,omitzero"`      // The rows were built by an earlier release, and the node is rebuilding them
+	Rounded      bool   `json:"rounded,omitzero"`       // Some rows have lost digits
 
-	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
-	// is being built. It is 0 if the node has not begun to build it.
-	Bytes uint64
+	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
+	FirstTruncated string `json:"first_truncated,omitzero"`
 
-	Retention time.Duration // how long it keeps earlier versions; 0: for ever, if it has a History
+	// The size on this node's disk, including earlier row versions, indexes and any version that is being built. It is not
+	// set until the node has begun to build the view
+	Bytes uint64 `json:"bytes,omitzero"`
 
-	// Refolding says that it is folding rows again whose events were deleted or erased, or have expired.
-	// Its queries wait meanwhile.
-	Refolding bool
+	// How long the view keeps earlier row versions, such as `12h0m0s`. It is not set if there is no limit
+	Retention time.Duration `json:"retention,omitzero" openapi:"type: string"`
+
+	// The view is folding rows again after a deletion, erasure or expiry, and its queries wait
+	Refolding bool `json:"refolding,omitzero"`
 }
 
 // Gaps returns what the view lacks.
@@ -89,10 +92,12 @@ func (v *View) Gaps() ViewGaps {
 }
 
 // ViewBuild is the progress of a version that is being built.
+//
+// The version that will serve queries once its position reaches the head position.
 type ViewBuild struct {
-	Version  uint64
-	Position Position // up to which it has folded
-	Head     Position // which it has to reach
+	Version  uint64   `json:"version"`
+	Position Position `json:"position"` // The position up to which it has processed events
+	Head     Position `json:"head"`
 }
 
 // ViewFailureQuery selects a page of a view's failures.
@@ -111,33 +116,31 @@ const ViewFailuresMax = 1000
 // ViewFailure is an event at which a row has failed. The row is missing from the view from
 // that position on.
 type ViewFailure struct {
-	Key      string // of the row; "": computing the key has failed
-	Stream   string
-	Revision Revision
-	Position Position
-	Type     string
-	Reason   string
+	Key      string   `json:"key,omitzero"` // The row's key. It is not set if the key could not be computed
+	Stream   string   `json:"stream"`
+	Revision Revision `json:"revision"`
+	Position Position `json:"position"`
+	Type     string   `json:"type"`
+	Reason   string   `json:"reason"`
 }
 
 // ViewCheck is what trying a definition has found.
 type ViewCheck struct {
-	Name     string
-	Events   uint64 // that were folded
-	Complete bool   // these were all; else the time or the disk space was used up
-	Rows     uint64
-	Failed   uint64        // also those that would fail once personal fields are erased
-	Failures []ViewFailure // the first ten
-
-	LargestKey      string // of the row with the largest state
-	LargestBytes    uint64
-	EventsPerSecond uint64
-	Warnings        []string
-
-	Partial, Keyless uint64 // see [ViewGaps]; Warnings has them in words
-
-	EstimatedBytes uint64 // what [View.Bytes] would be; extrapolated unless Complete
-
-	Notes []string // advice that, unlike Warnings, does not point to a likely mistake
+	Name            string        `json:"name"`
+	Events          uint64        `json:"events"`
+	Complete        bool          `json:"complete"` // All events were folded within the limits on time and disk space
+	Rows            uint64        `json:"rows"`
+	Failed          uint64        `json:"failed"`               // Includes rows that would fail once personal fields are erased
+	Failures        []ViewFailure `json:"failures"`             // The first ten
+	LargestKey      string        `json:"largest_key,omitzero"` // The key of the row with the largest state
+	LargestBytes    uint64        `json:"largest_bytes"`
+	EventsPerSecond uint64        `json:"events_per_second"`
+	Warnings        []string      `json:"warnings"`
+	Partial         uint64        `json:"partial"` // Rows that lack the beginning of a stream
+	Keyless         uint64        `json:"keyless"` // Events that have a rule but no key, and so are in no row
+	// The disk space that the view would use on each node. It is extrapolated unless the check is complete
+	EstimatedBytes uint64   `json:"estimated_bytes,omitzero"`
+	Notes          []string `json:"notes,omitzero"` // Advice that does not point to a likely mistake
 }
 
 // ViewGaps counts what makes a view incomplete.

@@ -285,7 +285,7 @@ func printAppended(p *output.Printer, done *firn.Appended) error {
 }
 
 func writtenFields(w *firn.Written, done *firn.Appended) []output.Field {
-	fields := output.Fields(jsonapi.Written(*w))
+	fields := output.Fields(w)
 	fields = slices.Insert(fields, len(fields)-1, output.Time("time", done.Time)) // before the ids
 	fields = append(fields, output.Bool("repeated", done.Repeated))
 	if done.Hidden {

@@ -107,9 +107,7 @@ func archiveFields(a *wire.ArchiveStatus) []output.Field {
 func contentFields(b *wire.BucketStatus, now time.Time) []output.Field {
 	spans := make([][]byte, len(b.Spans))
 	for i, span := range b.Spans {
-		spans[i] = output.ObjectLine([]output.Field{
-			output.Number("from", span.From), output.Number("to", span.To), output.Time("from_time", span.FromTime), output.Time("to_time", span.ToTime),
-		})
+		spans[i] = output.ObjectLine(output.Fields(span))
 	}
 	return []output.Field{
 		output.Time("upload", b.Upload), ageField("upload_age_seconds", b.Upload, now), output.Time("base", b.Base), output.Lines("spans", spanTexts(b), jsonline.List(spans)),

@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
@@ -68,5 +67,5 @@ func (s *session) printClock(status firn.ClockStatus, err error) error {
 	if err != nil {
 		return err
 	}
-	return s.print.Object(output.Fields(jsonapi.ClockOf(status))...)
+	return s.print.Object(output.Fields(status)...)
 }

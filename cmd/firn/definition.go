@@ -74,7 +74,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					protecting := deploy.ProtectingFolds(all)
 					for i := range all {
 						fields := withNumbers(definitionFields(&all[i]), class, &all[i])
-						if err := s.print.As(output.Definitions).Row(s.withProtections(fields, &all[i], protecting)...); err != nil {
+						if err := s.print.As(output.Definitions).Row(s.withDetails(fields, &all[i], protecting)...); err != nil {
 							return err
 						}
 					}
@@ -92,6 +92,11 @@ func definitionFields(d *firn.Definition) []output.Field {
 		output.Text("class", d.Class.String()), output.Text("name", d.Name), output.Text("category", categoryOf(d)), output.Number("version", d.Version),
 		output.Number("position", d.Position), output.Time("time", d.Time), output.Text("actor", d.Actor),
 	}
+}
+
+// withDetails completes the fields of a definition. Only a command that shows one prints its source.
+func (s *session) withDetails(fields []output.Field, d *firn.Definition, beside []*snapshot.Declared) []output.Field {
+	return s.print.WithOthers(s.withProtections(fields, d, beside), d, "source", "numbers", "applied")
 }
 
 // categoryOf is what a definition says it is for; "": every stream, or a text
@@ -157,7 +162,7 @@ func (s *session) listVersions(all []firn.Definition) error {
 	protecting := deploy.ProtectingFolds(all)
 	for i := range all {
 		fields := append(definitionFields(&all[i]), output.Deleted(len(all[i].Source) == 0))
-		if err := s.print.As(output.Definitions).Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protecting)...); err != nil {
+		if err := s.print.As(output.Definitions).Row(s.withDetails(withNumbers(fields, all[i].Class, &all[i]), &all[i], protecting)...); err != nil {
 			return err
 		}
 	}
@@ -168,7 +173,7 @@ func (s *session) listVersions(all []firn.Definition) error {
 func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
 		fields := append(definitionFields(d), output.Text("source", string(d.Source)))
-		return s.print.Object(s.withProtections(withNumbers(fields, d.Class, d), d, nil)...)
+		return s.print.Object(s.withDetails(withNumbers(fields, d.Class, d), d, nil)...)
 	}
 	defer s.noteBinary(d)
 	return s.printSource(d.Source)

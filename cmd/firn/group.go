@@ -242,7 +242,7 @@ func list(name string, all []string) output.Field {
 }
 
 // groupInfoFields are a group's settings and where it stands.
-func groupInfoFields(i *firn.GroupInfo, forPeople bool) []output.Field {
+func (s *session) groupInfoFields(i *firn.GroupInfo) []output.Field {
 	lag := append(groupFields(&i.Group),
 		output.Number("passed", i.Passed), output.Number("head", i.Head), output.Number("lag", i.Lag), output.Bool("lag_exact", i.LagExact), decimal("lag_seconds", i.LagTime.Seconds()),
 	)
@@ -258,10 +258,11 @@ func groupInfoFields(i *firn.GroupInfo, forPeople bool) []output.Field {
 	if i.WaitingEstimated {
 		waiting = append(waiting, output.Bool("waiting_estimated", true))
 	}
-	if forPeople {
+	if s.print.Format == "table" {
 		return slices.Concat(lag, waiting, rest)
 	}
-	return slices.Concat(lag, rest, waiting) // programs may rely on the order of the older fields
+	// Programs may rely on the order of the older fields, and on the shorter names of the rates.
+	return s.print.WithOthers(slices.Concat(lag, rest, waiting), i, "delivered_per_second", "settled_per_second")
 }
 
 // decimal prints a number to the third digit behind the point.

@@ -60,7 +60,7 @@ func (s *session) withGroupProgress(row []output.Field, name string) ([]output.F
 		return row, fmt.Errorf("the progress of the group %s is not known: %w", name, err)
 	}
 	if s.print.Format == "json" { // whose numbers have no ~
-		return groupInfoFields(&info, false), nil
+		return s.groupInfoFields(&info), nil
 	}
 	return slices.Insert(row, 1,
 		output.Estimate("lag", info.Lag, info.LagExact), output.Number("parked", info.Parked),

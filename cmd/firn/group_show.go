@@ -35,7 +35,7 @@ func runGroupShow(s *session, name string) error {
 	if err != nil {
 		return err
 	}
-	fields := groupInfoFields(&info, s.print.Format == "table")
+	fields := s.groupInfoFields(&info)
 	if s.print.Extended() {
 		output.Replace(fields, output.Estimate("lag", info.Lag, info.LagExact))
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -68,7 +67,7 @@ func runOutstanding(s *session, stream string, all bool) error {
 		s.printNotes([]string{restrictedNote})
 	}
 	if s.print.Format == "json" {
-		line, err := json.Marshal(jsonapi.OutstandingOf(&found))
+		line, err := jsonapi.Marshal(jsonapi.OutstandingOf(&found))
 		if err != nil {
 			return err
 		}

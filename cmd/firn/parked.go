@@ -9,7 +9,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func newParkedCommand(c *console) *cobra.Command {
@@ -20,7 +19,7 @@ func newParkedCommand(c *console) *cobra.Command {
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				return patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
-					return s.print.As(output.Parked).Row(output.Fields(jsonapi.ParkedEvent(*e))...)
+					return s.print.As(output.Parked).Row(output.Fields(e)...)
 				})
 			})
 		},

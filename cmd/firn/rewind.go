@@ -7,7 +7,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func newRewindCommand(c *console) *cobra.Command {
@@ -50,7 +49,7 @@ func runRewind(s *session, group string, to firn.Point, preview *previewFlags) e
 				return err
 			}
 			p.Undo = deploy.UndoRewind(group, r)
-			fields := append([]output.Field{output.Text("group", group)}, output.Fields(jsonapi.Rewound(r))...)
+			fields := append([]output.Field{output.Text("group", group)}, output.Fields(r)...)
 			return s.print.Object(append(fields, output.Bool("dry_run", preview.dryRun))...)
 		},
 	})

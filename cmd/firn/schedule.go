@@ -11,7 +11,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/appendline"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
@@ -120,7 +119,7 @@ func runScheduleStatus(s *session) error {
 	if err != nil {
 		return err
 	}
-	return s.print.Object(output.Fields(jsonapi.ScheduleStatus(status))...)
+	return s.print.Object(output.Fields(status)...)
 }
 
 func newSchedulePauseCommand(c *console, use, short string, do func(store, context.Context) error) *cobra.Command {

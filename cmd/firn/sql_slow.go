@@ -16,7 +16,7 @@ import (
 
 // nodeQuery is a slow query with the node that ran it.
 type nodeQuery struct {
-	jsonapi.SlowQuery
+	firn.SlowQuery
 	node string
 }
 
@@ -39,10 +39,10 @@ func runSlowQueries(s *session) error {
 			missing = append(missing, fmt.Sprintf("%s (%v)", n.ID, err))
 			continue
 		}
-		if dropped := list.Total - uint64(len(list.Queries)); dropped > 0 {
+		if dropped := list.Total - uint64(len(list.Latest)); dropped > 0 {
 			_, _ = fmt.Fprintf(s.err, "firn: node %s has %d earlier ones, which are only in its log\n", escape.Cell(n.ID), dropped)
 		}
-		for _, q := range list.Queries {
+		for _, q := range list.Latest {
 			all = append(all, nodeQuery{q, n.ID})
 		}
 	}
@@ -50,7 +50,7 @@ func runSlowQueries(s *session) error {
 	for _, q := range all {
 		fields := slices.Insert(output.Fields(q.SlowQuery), 1, output.Text("node", q.node))
 		if s.print.Fits() {
-			output.Replace(fields, output.Elapsed(q.ElapsedMS))
+			output.Replace(fields, output.Elapsed(jsonapi.Milliseconds(q.Elapsed)))
 		}
 		if err := s.print.As(output.SlowQueries).Row(fields...); err != nil {
 			return err
@@ -71,10 +71,9 @@ func changedBeside(flags *pflag.FlagSet, name string) (changed bool) {
 	return changed
 }
 
-func (s *session) slowQueriesOf(n *wire.NodeStatus) (jsonapi.SlowQueries, error) {
+func (s *session) slowQueriesOf(n *wire.NodeStatus) (firn.SlowQueries, error) {
 	if !n.Up {
-		return jsonapi.SlowQueries{}, firn.Errorf(firn.ErrUnavailable, "it is down")
+		return firn.SlowQueries{}, firn.Errorf(firn.ErrUnavailable, "it is down")
 	}
-	list, err := s.db.SlowQueries(s.ctx, n.Address)
-	return jsonapi.SlowQueriesOf(&list), err
+	return s.db.SlowQueries(s.ctx, n.Address)
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/wire"
 )
@@ -139,11 +138,7 @@ func versionHolders(status *wire.ClusterStatus) string {
 }
 
 func nodeFields(n *wire.NodeStatus) []output.Field {
-	fields := []output.Field{
-		output.Text("id", n.ID), output.Text("role", n.Role), output.Bool("up", n.Up),
-		output.Text("address", n.Address), output.Text("peer", n.Peer), output.Text("http", n.HTTP),
-		output.Number("applied", n.Applied), output.Number("lag", n.Lag), output.Text("version", n.Version), output.Number("disk_free", n.DiskFree),
-	}
+	fields := output.Fields(n, "id", "role", "up", "address", "peer", "http", "applied", "lag", "version", "disk_free")
 	if n.Damage != "" {
 		fields = append(fields, output.Text("damage", n.Damage))
 	}
@@ -181,5 +176,5 @@ func runTaskStatus(s *session) error {
 }
 
 func taskFields(t wire.TaskStatus) []output.Field {
-	return output.Fields(jsonapi.Task(t), "node", "name", "scope", "failures", "failed_at", "last_error")
+	return output.Fields(t, "node", "name", "scope", "failures", "failed_at", "last_error")
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -234,7 +233,7 @@ func printTracedJSON(p *output.Printer, e *firn.Event, depth int, asked bool, ou
 	o.Bool("asked", asked)
 	o.JSON("event", event.Bytes())
 	if len(outstanding.Groups)+len(outstanding.Schedules) > 0 {
-		text, err := json.Marshal(jsonapi.OutstandingOf(outstanding))
+		text, err := jsonapi.Marshal(jsonapi.OutstandingOf(outstanding))
 		if err != nil {
 			return err
 		}

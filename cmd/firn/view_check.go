@@ -10,7 +10,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
@@ -48,14 +47,14 @@ func runViewCheck(s *session, source []byte, strict failOnWarning) error {
 	texts, objects := []string{fmt.Sprint(check.Failed)}, make([][]byte, len(check.Failures))
 	for i, f := range check.Failures {
 		texts = append(texts, fmt.Sprintf("%s/%d @%d %s: %s", f.Stream, f.Revision, f.Position, f.Type, f.Reason))
-		objects[i] = output.ObjectLine(output.Fields(jsonapi.ViewFailure(f)))
+		objects[i] = output.ObjectLine(output.Fields(f))
 	}
 	fields := []output.Field{output.Bool("ok", check.Failed == 0)}
-	fields = append(fields, output.Fields(jsonapi.ViewCheckOf(&check), "name", "events", "complete", "rows", "largest_key", "largest_bytes", "events_per_second", "failed")...)
+	fields = append(fields, output.Fields(&check, "name", "events", "complete", "rows", "largest_key", "largest_bytes", "events_per_second", "failed")...)
 	fields = append(fields, output.Lines("failures", texts, jsonline.List(objects)))
 	if s.print.Format == "json" { // people get the warnings
 		fields = append(fields, output.Number("partial", check.Partial), output.Number("keyless", check.Keyless))
-		fields = append(fields, output.Fields(jsonapi.ViewCheckOf(&check), "estimated_bytes")...)
+		fields = append(fields, output.Fields(&check, "estimated_bytes")...)
 	} else {
 		fields = append(fields, s.sizeField("estimated_size", check.EstimatedBytes))
 	}

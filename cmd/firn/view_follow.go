@@ -77,7 +77,7 @@ func printFeedPage(p *output.Printer, page *wire.FeedPage) (err error) {
 	if page.Start != "" {
 		columns := make([][]byte, len(page.Columns))
 		for i, c := range page.Columns {
-			columns[i] = output.ObjectLine(output.Fields(jsonapi.ColumnOf(c)))
+			columns[i] = output.ObjectLine(output.Fields(c))
 		}
 		line(output.Text("start", string(page.Start)), output.Number("version", page.Version), output.Value("columns", "", jsonline.List(columns)))
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func newViewListCommand(c *console) *cobra.Command {
@@ -43,7 +42,7 @@ func runViewList(s *session, consistency firn.Consistency) error {
 		return err
 	}
 	for i := range all {
-		fields := output.Fields(jsonapi.ViewOf(&all[i]))
+		fields := output.Fields(&all[i])
 		if s.print.Format != "json" {
 			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), retentionField(&all[i]), s.sizeField("size", all[i].Bytes))
 		}
@@ -68,11 +67,11 @@ func viewFields(v *firn.View, names ...string) []output.Field {
 	if v.Refolding {
 		building = strings.TrimPrefix(building+"; folding rows again", "; ")
 	}
-	return append(output.Fields(jsonapi.ViewOf(v), names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
+	return append(output.Fields(v, names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
 }
 
 func retentionField(v *firn.View) output.Field {
-	return output.Fields(jsonapi.ViewOf(v), "retention")[0]
+	return output.Fields(v, "retention")[0]
 }
 
 // sizeField is for people. A size of 0 is not known.
@@ -108,8 +107,8 @@ func (s *session) showView(d *firn.Definition) error {
 
 func (s *session) printView(d *firn.Definition, v *firn.View) error {
 	if s.print.Format == "json" {
-		state := output.JSON("state", output.ObjectLine(output.Fields(jsonapi.ViewOf(v))))
-		return s.print.Object(append(definitionFields(d), state, output.Text("source", string(d.Source)), numbersField(d))...)
+		state := output.JSON("state", output.ObjectLine(output.Fields(v)))
+		return s.print.Object(s.withDetails(append(definitionFields(d), state, output.Text("source", string(d.Source)), numbersField(d)), d, nil)...)
 	}
 	columns := make([]string, len(v.Columns))
 	for i, c := range v.Columns {
@@ -162,7 +161,7 @@ func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
 		}
 		s.patience.Rest()
 		for _, f := range page {
-			if err := s.print.As(output.ViewFailures).Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil || q.Limit == 1 {
+			if err := s.print.As(output.ViewFailures).Row(output.Fields(f)...); err != nil || q.Limit == 1 {
 				return err
 			}
 			q.After, q.Limit = f.Position, q.Limit-min(q.Limit, 1)

@@ -89,7 +89,7 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return p.deliveries(s)
 	case "idle":
 		left, err := p.db.WaitUntilIdle(p.ctx, time.Duration(s.WaitMs)*time.Millisecond, s.Groups...)
-		return jsonapi.Idle(left), err
+		return left, err
 	case "outstanding":
 		found, err := p.db.Outstanding(p.ctx, firn.OutstandingQuery{Stream: s.Stream, From: s.From, Count: uint64(s.Count)})
 		return jsonapi.OutstandingOf(&found), err

@@ -18,21 +18,18 @@ const (
 //	           cached bytes uint, cache bytes max uint, retired uint, trouble str, holds array of id,
 //	           copying uint]
 type ArchiveStatus struct {
-	State   string
-	Layers  uint64        // archived
-	Through firn.Position // the last archived one
-	Bytes   uint64        // of their objects
-
-	LocalLayers   uint64 // sealed layers whose events are on the disk
-	LocalBytes    uint64 // of the store's files
-	CachedBytes   uint64
-	CacheBytesMax uint64
-
-	Retired uint64 // replaced objects that are not deleted yet
-	Trouble string // why layers do not move; "": they do
-
-	Holds   []firn.ID // restored histories for whose sake no object is deleted
-	Copying uint64    // layers whose objects are still those of the history before a restore
+	State         string        `json:"state"`        // `on`, `off`, or `kept` if no further layers are being archived
+	Layers        uint64        `json:"layers"`       // The number of archived layers
+	Through       firn.Position `json:"through"`      // The last archived position
+	Bytes         uint64        `json:"bytes"`        // The size of the archived layers
+	LocalLayers   uint64        `json:"local_layers"` // Sealed layers whose events are on the disk
+	LocalBytes    uint64        `json:"local_bytes"`  // The size of the store's files
+	CachedBytes   uint64        `json:"cached_bytes"`
+	CacheBytesMax uint64        `json:"cache_bytes_max"`
+	Retired       uint64        `json:"retired"`                                                      // Replaced objects that are not deleted yet
+	Trouble       string        `json:"trouble,omitzero"`                                             // Why layers are not being archived
+	Holds         []firn.ID     `json:"holds,omitempty" openapi:"type: array, items: {type: string}"` // Restored histories that prevent objects from being deleted
+	Copying       uint64        `json:"copying"`                                                      // Layers whose objects still belong to the history before a restore
 }
 
 func (c *codec) archiveStatus(a *ArchiveStatus) {

@@ -15,37 +15,37 @@ import (
 //
 // The last two are left out from the end if they are empty.
 type BucketStatus struct {
-	URL      string // "" for callers who may neither back up nor operate
-	Endpoint string
-	Keep     time.Duration
+	URL      string        `json:"url,omitzero"`
+	Endpoint string        `json:"endpoint,omitzero"`
+	Keep     time.Duration `json:"keep" openapi:"type: string"` // How far back point-in-time recovery can reach
 
-	Lag    time.Duration // for how long the node has had entries that the bucket lacks
-	Upload time.Time     // of the newest object
-	Base   time.Time     // when the newest base was taken; zero: there is none yet
-	Spans  []BucketSpan  // the newest ones, the oldest first; between two is a gap
+	Lag    time.Duration `json:"lag_seconds"`     // How long this node has had changes that are not in the bucket
+	Upload time.Time     `json:"upload,omitzero"` // The upload time of the newest object
+	Base   time.Time     `json:"base,omitzero"`   // When the newest base backup was taken
+	Spans  []BucketSpan  `json:"spans"`           // The newest spans, oldest first. There is a gap between any two
 
-	// Stranded says that the newest entries cannot be restored before a base is finished.
-	Stranded bool
+	Stranded bool   `json:"stranded"`         // The newest events cannot be restored until a base backup finishes
+	Trouble  string `json:"trouble,omitzero"` // Why the backup is not advancing or cannot be restored
+	Advice   string `json:"advice,omitzero"`  // Advice about bucket settings that harm backups
 
-	Trouble string // why the backup does not advance; "": it does
-	Advice  string // about settings of the bucket that harm backups
+	Archive *ArchiveStatus `json:"archive,omitzero"` // nil: there is none, and the node is not told to make one
 
-	Archive *ArchiveStatus // nil: there is none, and the node is not told to make one
+	Checked  time.Time `json:"checked,omitzero"`          // When the leader last read the bucket. It is not set if it never has
+	Unopened uint64    `json:"unopened_objects,omitzero"` // Objects that the leader has listed but not yet opened
 
-	Checked  time.Time // when the leader last read the bucket; zero: never
-	Unopened uint64    // objects that it has listed then, and not opened yet
+	// The last objects that were found missing or unreadable. This is still reported after they are repaired
+	Loss      string    `json:"loss,omitzero"`
+	LossFound time.Time `json:"loss_found,omitzero"`
 
-	// Loss describes the last objects that were found missing or unreadable. It outlasts their repair.
-	Loss      string
-	LossFound time.Time
-
-	Claim firn.ID // the leader's, while it has proof that the history is its cluster's own
+	Claim firn.ID `json:"-"` // the leader's, while it has proof that the history is its cluster's own
 }
 
 // BucketSpan is a part of the history in which every point can be restored.
 type BucketSpan struct {
-	From, To         firn.Position
-	FromTime, ToTime time.Time // of these events; zero: not known
+	From     firn.Position `json:"from"`
+	To       firn.Position `json:"to"`
+	FromTime time.Time     `json:"from_time,omitzero"` // The time of that event, if it is known
+	ToTime   time.Time     `json:"to_time,omitzero"`
 }
 
 func (c *codec) bucketStatus(b *BucketStatus) {

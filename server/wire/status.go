@@ -38,29 +38,29 @@ type ClusterStatus struct {
 
 // NodeStatus describes one node.
 type NodeStatus struct {
-	ID       string
-	Role     string // voter, learner or replica
-	Up       bool
-	Address  string // for clients
-	Peer     string // for nodes
-	HTTP     string
-	Applied  uint64 // Raft index
-	Lag      uint64 // Raft entries that it still has to apply to reach the leader
-	Version  string // of the software
-	DiskFree uint64 // bytes
-	Damage   string // which of its data is damaged and being repaired; "": none
+	ID       string `json:"id"`
+	Role     string `json:"role"` // `voter`, `learner` or `replica`
+	Up       bool   `json:"up"`
+	Address  string `json:"address"` // For clients
+	Peer     string `json:"peer"`    // For nodes
+	HTTP     string `json:"http"`
+	Applied  uint64 `json:"applied"`         // Index in the Raft log
+	Lag      uint64 `json:"lag"`             // The lag in Raft log entries
+	Version  string `json:"version"`         // The software version
+	DiskFree uint64 `json:"disk_free"`       // In bytes
+	Damage   string `json:"damage,omitzero"` // Which of its data is corrupt and being repaired
 
 	// A copy of the store is on its way to the node, which joins or was away for
 	// long. All zero: there is none.
-	Copied      uint64 // bytes sent so far
-	CopyBytes   uint64 // size of the whole copy
-	CopyGivenUp string // why it was given up; "": it was not
+	Copied      uint64 `json:"-"` // bytes sent so far
+	CopyBytes   uint64 `json:"-"` // size of the whole copy
+	CopyGivenUp string `json:"-"` // why it was given up; "": it was not
 
-	MovedFrom string // the peer address that it has left; "": none, or that was dismissed
+	MovedFrom string `json:"moved_from,omitzero"` // The peer address that the node has left, until an operator dismisses the move
 
-	LastScrub time.Time // when it last completed a check of all its data; zero: none is known
+	LastScrub time.Time `json:"last_scrub,omitzero"` // When the node last completed a scrub
 
-	HoldVersion uint64 // it keeps the cluster version from rising above this; 0: it does not
+	HoldVersion uint64 `json:"hold_version,omitzero"` // The node keeps the cluster version from rising above this
 }
 
 func (*ClusterStatus) Kind() Kind { return KindStatusIs }

@@ -6,12 +6,12 @@ import "time"
 //
 //	task = [node str, name str, scope str, failures uint, last error str, failed at time]
 type TaskStatus struct {
-	Node      string
-	Name      string
-	Scope     string    // how long it runs: node, replica or term
-	Failures  uint64    // in a row; 0: the task works
-	LastError string    // is kept after the task has recovered; "": it has never failed
-	FailedAt  time.Time // of LastError
+	Node      string    `json:"node"`
+	Name      string    `json:"name"`
+	Scope     string    `json:"scope"`               // The task's lifetime: `node`, `replica` or `term`
+	Failures  uint64    `json:"failures"`            // The number of consecutive failures, or 0 if the task is working
+	LastError string    `json:"last_error,omitzero"` // Kept after the task has recovered. The details require the `operate` permission
+	FailedAt  time.Time `json:"failed_at,omitzero"`  // The time of the last error
 }
 
 func (c *codec) taskStatus(t *TaskStatus) {

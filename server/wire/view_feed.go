@@ -47,28 +47,30 @@ func (m *ViewFeed) fields(c *codec) {
 //	 caught up bool, pending uint, position uint, version uint, total uint, failed uint, gaps,
 //	 first truncated str]
 type FeedPage struct {
-	// Start says why the feed starts with this page. The reader must then forget the rows that it
-	// has. "": the page continues from the checkpoint.
-	Start FeedStart
+	// Why the feed starts from the beginning with this page. If it is set, discard the rows that you have
+	Start FeedStart `json:"start,omitzero" openapi:"enum: [new, other-history, other-version, expired]"`
 
-	Columns []firn.Column // _key, the view's columns, _position and _partial
-	Rows    [][]any       // new or changed, with values as in [firn.SQLResult]
-	Removed []string      // keys without a row; the reader may never have had one
+	Columns []firn.Column `json:"columns"` // `_key`, the view's columns, `_position` and `_partial`
+	Rows    [][]any       `json:"rows"`    // New or changed rows, with values as in a SQL result
+	Removed []string      `json:"removed"` // Keys that have no row. You may never have had one
 
-	Checkpoint string
-	CaughtUp   bool   // with this page, the reader's rows are the view at Position
-	Pending    uint64 // changes after this page; a row may count several times
+	Checkpoint string `json:"checkpoint"`
+	CaughtUp   bool   `json:"caught_up"` // After you apply this page, your rows match the view at the page's position
+	Pending    uint64 `json:"pending"`   // The number of changes after this page. A row may count several times
 
-	Position firn.Position // of the view when the page was read
-	Version  uint64        // of its definition
-	Total    uint64        // its rows
-	Failed   uint64        // the rows that it lacks, because they have failed
+	Position firn.Position `json:"position"` // The view's position when the page was read
+	Version  uint64        `json:"version"`  // The version of its definition
+	Total    uint64        `json:"total"`    // The number of rows in the view
+	Failed   uint64        `json:"failed"`   // Rows that are missing because they have failed
 
-	Partial, Keyless uint64 // see [firn.ViewGaps]
-	FirstKeyless     string
-	FirstTruncated   string
-	Outdated         bool
-	Rounded          bool
+	Partial      uint64 `json:"partial"`                // Rows that lack the beginning of a stream
+	Keyless      uint64 `json:"keyless"`                // Events that have a rule but no key, and so are in no row
+	FirstKeyless string `json:"first_keyless,omitzero"` // A readable description of the first keyless event
+	Outdated     bool   `json:"outdated,omitzero"`      // The rows were built by an earlier release, and the node is rebuilding them
+	Rounded      bool   `json:"rounded,omitzero"`       // Some rows have lost digits
+
+	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
+	FirstTruncated string `json:"first_truncated,omitzero"`
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }

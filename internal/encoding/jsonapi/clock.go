@@ -1,24 +1,5 @@
 package jsonapi
 
-import (
-	"time"
-
-	"github.com/firndb/firn"
-)
-
-// Clock is a reading of the test clock.
-type Clock struct {
-	Now time.Time `json:"now"`
-	// The sum of all advances, such as 336h0m0s
-	Ahead           Duration `json:"ahead" openapi:"type: string"`
-	SchedulesPaused bool     `json:"schedules_paused"` // Schedules are paused, so an advance fires none
-}
-
-// ClockOf converts a reading.
-func ClockOf(s firn.ClockStatus) Clock {
-	return Clock{Now: s.Now, Ahead: Duration(s.Ahead), SchedulesPaused: s.SchedulesPaused}
-}
-
 // AdvanceRequest moves the test clock.
 type AdvanceRequest struct {
 	By   string `json:"by"`            // A duration, such as 90s or 14d

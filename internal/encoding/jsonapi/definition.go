@@ -1,23 +1,20 @@
 package jsonapi
 
 import (
-	"time"
-
 	"github.com/firndb/firn"
 )
 
 // Definition is one version of a fold, an upcaster or a schema.
 type Definition struct {
-	Name     string        `json:"name"`
-	Version  uint64        `json:"version"` // From 1
-	Position firn.Position `json:"position"`
-	Time     time.Time     `json:"time"`
-	Actor    string        `json:"actor,omitzero"`
-	Source   string        `json:"source"` // Empty if this version deleted the definition
-	// The arithmetic that the rules of a fold, view or upcaster use
-	Numbers  firn.Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
-	Applied  bool         `json:"applied,omitzero"` // `firn apply` created this version
-	Affected *Affected    `json:"affected,omitzero"`
+	firn.Definition
+	Affected *Affected `json:"affected,omitzero"`
+}
+
+// DefinitionOf leaves out the class, which is in the path of the request.
+func DefinitionOf(d *firn.Definition) Definition {
+	out := Definition{Definition: *d}
+	out.Class = 0
+	return out
 }
 
 // Affected is what depends on a change of an upcaster.
@@ -60,13 +57,7 @@ type DefineRequest struct {
 	// The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`
 	Source string      `json:"source"`
 	Expect Expectation `json:"expect,omitzero"`
-	// The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its
-	// setting, and a new definition gets `decimal`
-	Numbers firn.Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
-	Force   bool         `json:"force,omitzero"` // Change `numbers` even if snapshots that cannot be recomputed depend on it
-	// Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on
-	// which one depends
-	Weaken bool `json:"weaken,omitzero"`
+	firn.DefineOptions
 }
 
 // CheckRequest asks for the dry run of a fold or an upcaster.

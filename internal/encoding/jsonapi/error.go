@@ -37,11 +37,11 @@ func Error(err error, more ...jsonline.Member) []byte {
 		}
 	}
 	if e.Condition != nil {
-		text, _ := json.Marshal(FailedCondition(*e.Condition)) // strings and numbers
+		text, _ := json.Marshal(e.Condition) // strings and numbers
 		o.JSON("condition", text)
 	}
 	if e.Constraint != nil {
-		text, _ := json.Marshal(FailedConstraint(*e.Constraint)) // strings and numbers
+		text, _ := json.Marshal(e.Constraint) // strings and numbers
 		o.JSON("constraint", text)
 	}
 	if e.Leader != "" {
@@ -59,35 +59,6 @@ func Error(err error, more ...jsonline.Member) []byte {
 	var whole jsonline.Object
 	whole.JSON("error", o.Bytes())
 	return whole.Bytes()
-}
-
-// FailedCondition is [firn.ConditionError].
-//
-// The first event that matches a `failIfEventsMatch`.
-type FailedCondition struct {
-	Index    int           `json:"index"` // The index of the failed `failIfEventsMatch` in the append, from 0
-	Head     firn.Position `json:"head"`  // The head position at the time of the check
-	Position firn.Position `json:"position"`
-	Stream   string        `json:"stream"`
-	Revision firn.Revision `json:"revision"`
-	Type     string        `json:"type"` // As stored
-	ID       firn.ID       `json:"id"`
-}
-
-// FailedConstraint is [firn.ConstraintError].
-//
-// The constraint of a fold that has refused an append. The error's kind is `invalid`.
-type FailedConstraint struct {
-	Name   string `json:"name"` // Empty if the fold's rule has failed on the event, as for a missing field
-	Fold   string `json:"fold"`
-	Stream string `json:"stream"`
-	Index  int    `json:"index"` // The index of the refused event among all events of the append, from 0
-	// Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero
-	Type   firn.ConstraintType `json:"type,omitempty" openapi:"type: string, enum: [conserved, unique]"`
-	Holder string              `json:"holder,omitempty"` // The stream that has the unique value, if the caller may read it
-	// The sum of the append's changes to a conserved quantity, as a decimal, if the caller may read their streams
-	Difference string `json:"difference,omitempty"`
-	Currency   string `json:"currency,omitempty"` // The currency of `difference`, if the quantity has several
 }
 
 // ExpectationJSON returns a number for an exact revision, else a string.
@@ -108,15 +79,15 @@ type Problem struct {
 	// Whether it is safe to retry the request
 	Retry string `json:"retry" openapi:"enum: [safe, 'no', same-ids]"`
 	// The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`
-	Final      bool              `json:"final,omitempty"`
-	Stream     string            `json:"stream,omitempty"`
-	Expected   *Expectation      `json:"expected,omitempty"`
-	Actual     *Expectation      `json:"actual,omitempty"`
-	Deleted    bool              `json:"deleted,omitempty"`
-	Positions  []firn.Position   `json:"positions,omitempty"`
-	IDs        []firn.ID         `json:"ids,omitempty"`
-	Condition  *FailedCondition  `json:"condition,omitempty"`
-	Constraint *FailedConstraint `json:"constraint,omitempty"`
+	Final      bool                  `json:"final,omitempty"`
+	Stream     string                `json:"stream,omitempty"`
+	Expected   *Expectation          `json:"expected,omitempty"`
+	Actual     *Expectation          `json:"actual,omitempty"`
+	Deleted    bool                  `json:"deleted,omitempty"`
+	Positions  []firn.Position       `json:"positions,omitempty"`
+	IDs        []firn.ID             `json:"ids,omitempty"`
+	Condition  *firn.ConditionError  `json:"condition,omitempty"`
+	Constraint *firn.ConstraintError `json:"constraint,omitempty"`
 	// The node's history id, if it refuses the credentials of a request that names its cluster
 	History string `json:"history,omitempty"`
 }
@@ -124,7 +95,7 @@ type Problem struct {
 // Err returns the error that the document describes.
 func (p *Problem) Err() *firn.Error {
 	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs, Final: p.Final}
-	e.Condition, e.Constraint = (*firn.ConditionError)(p.Condition), (*firn.ConstraintError)(p.Constraint)
+	e.Condition, e.Constraint = p.Condition, p.Constraint
 	if p.Expected != nil && p.Actual != nil {
 		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}
 	}

@@ -35,13 +35,13 @@ type GroupSettings struct {
 // DeliverySettings say how a group delivers its events.
 type DeliverySettings struct {
 	// Deliver a stream's next event only after the previous event is settled. The default is true
-	Ordered     *bool    `json:"ordered,omitzero"`
-	OnPark      string   `json:"on_park,omitzero" openapi:"$ref: OnPark"`
-	MaxAttempts uint32   `json:"max_attempts,omitzero"` // How many times an event is delivered before it is parked. The default is 10
-	Lease       Duration `json:"lease,omitzero"`
-	InFlightMax uint32   `json:"in_flight_max,omitzero"` // The maximum number of deliveries that one request can take. The default is 256
-	RetryMin    Duration `json:"retry_min,omitzero"`
-	RetryMax    Duration `json:"retry_max,omitzero"`
+	Ordered     *bool         `json:"ordered,omitzero"`
+	OnPark      string        `json:"on_park,omitzero" openapi:"$ref: OnPark"`
+	MaxAttempts uint32        `json:"max_attempts,omitzero"` // How many times an event is delivered before it is parked. The default is 10
+	Lease       time.Duration `json:"lease,omitzero"`
+	InFlightMax uint32        `json:"in_flight_max,omitzero"` // The maximum number of deliveries that one request can take. The default is 256
+	RetryMin    time.Duration `json:"retry_min,omitzero"`
+	RetryMax    time.Duration `json:"retry_max,omitzero"`
 	// Also deliver the `$erased` events of the streams that the group follows. The default is false
 	Erasures    *bool     `json:"erasures,omitzero"`
 	BypassTypes *[]string `json:"bypass_types,omitzero"` // Types that are delivered even while their stream waits for a parked event
@@ -52,29 +52,17 @@ type GroupList struct {
 	Groups []GroupInfo `json:"groups"`
 }
 
-// GroupInfo is a group with its progress.
+// GroupInfo is a group with its progress. The fields without a comment replace those of
+// [firn.GroupInfo] only to keep the order of the members.
 type GroupInfo struct {
-	Group              Group         `json:"group"`
-	Passed             firn.Position `json:"passed"` // Every event up to this position is done, parked, or waiting for a parked event
-	Head               firn.Position `json:"head"`
-	Lag                uint64        `json:"lag"`         // The number of events that are not done yet
-	LagExact           bool          `json:"lag_exact"`   // If false, `lag` is an estimate
-	LagSeconds         float64       `json:"lag_seconds"` // The age of the oldest event that is not done yet
-	InFlight           uint64        `json:"in_flight"`
-	Retrying           uint64        `json:"retrying"`
-	Parked             uint64        `json:"parked"`
-	WaitingStreams     uint64        `json:"waiting_streams"` // The number of streams that are waiting for a parked event
-	Consumers          uint32        `json:"consumers"`       // An HTTP worker is counted while it is waiting for deliveries or holds any
-	DeliveredPerSecond float64       `json:"delivered_per_second"`
-	SettledPerSecond   float64       `json:"settled_per_second"`
-	MayConsume         bool          `json:"may_consume"`      // The caller may take deliveries, replay, drop and rewind
-	Hidden             uint64        `json:"hidden"`           // Events that were deleted, truncated or expired before the group handled them
-	Paused             bool          `json:"paused,omitempty"` // The group delivers nothing until it is resumed
-	// The position after which a new filter applies. It is left out if it equals `passed`
-	Checkpoint firn.Position `json:"checkpoint,omitempty"`
-	// The number of events that are waiting for a parked event. They are not part of `lag`
-	WaitingEvents    uint64 `json:"waiting_events" openapi:"required: false"`
-	WaitingEstimated bool   `json:"waiting_estimated,omitempty"` // `waiting_events` is from an earlier or incomplete count
+	Group Group `json:"group"`
+	firn.GroupInfo
+	MayConsume       bool          `json:"may_consume"` // The caller may take deliveries, replay, drop and rewind
+	Hidden           uint64        `json:"hidden"`
+	Paused           bool          `json:"paused,omitempty"` // The group delivers nothing until it is resumed
+	Checkpoint       firn.Position `json:"checkpoint,omitempty"`
+	WaitingEvents    uint64        `json:"waiting_events" openapi:"required: false"`
+	WaitingEstimated bool          `json:"waiting_estimated,omitempty"`
 	// The caller has `define`, but may neither read nor consume the group's streams. All positions, counts and rates are then
 	// 0, and mean nothing
 	ProgressHidden bool `json:"progress_hidden,omitempty"`
@@ -99,22 +87,9 @@ type Consumer struct {
 
 // ParkedPage answers GET /v1/groups/{name}/parked.
 type ParkedPage struct {
-	Parked []ParkedEvent `json:"parked"`
-	Next   firn.Position `json:"next"` // Send it as `after` for the next page
-	More   bool          `json:"more"`
-}
-
-// ParkedEvent is [firn.ParkedEvent].
-type ParkedEvent struct {
-	Stream   string        `json:"stream"`
-	Revision firn.Revision `json:"revision"`
-	Position firn.Position `json:"position"`
-	ID       firn.ID       `json:"id"`
-	Type     string        `json:"type"`
-	Attempts uint32        `json:"attempts"`
-	Reason   string        `json:"reason"`
-	Time     time.Time     `json:"time"`   // When it was parked
-	Behind   uint64        `json:"behind"` // The number of events in its stream that are waiting for it
+	Parked []firn.ParkedEvent `json:"parked"`
+	Next   firn.Position      `json:"next"` // Send it as `after` for the next page
+	More   bool               `json:"more"`
 }
 
 // ParkedSelection says which parked events to replay or drop.
@@ -137,22 +112,8 @@ type RewindRequest struct {
 	DryRun bool   `json:"dry_run,omitzero"` // Only report what would be redelivered
 }
 
-// Rewound is [firn.Rewound].
-type Rewound struct {
-	From        firn.Position `json:"from"`
-	To          firn.Position `json:"to"`
-	Redelivered uint64        `json:"redelivered"`
-}
-
 // Waited answers GET /v1/groups/{name}/wait.
 type Waited struct {
 	Position firn.Position `json:"position"`
 	Parked   uint64        `json:"parked"` // The number of parked events up to the position
-}
-
-// Idle counts what idle groups have not handled.
-type Idle struct {
-	Parked    uint64    `json:"parked"`   // The number of parked events in all of the groups
-	Retrying  uint64    `json:"retrying"` // The number of events that wait for a later retry
-	NextRetry time.Time `json:"next_retry,omitzero"`
 }

@@ -16,22 +16,13 @@ type Redelivery struct {
 	DryRun  bool          `json:"dry_run,omitzero"` // Only count the events
 }
 
-// Redelivered is [firn.Redelivered].
+// Redelivered is [firn.Redelivered] with its sum.
 //
 // The selected events, by the state that they had.
 type Redelivered struct {
-	Count    uint64        `json:"count"`
-	Handled  uint64        `json:"handled"`  // Handled, dropped or passed. They are delivered again
-	Parked   uint64        `json:"parked"`   // They are replayed
-	Retrying uint64        `json:"retrying"` // They are delivered at once
-	Waiting  uint64        `json:"waiting"`  // They are delivered ahead of the parked event that they wait for
-	Pending  uint64        `json:"pending"`  // In flight or yet to come. They are delivered only once
-	Through  firn.Position `json:"through"`  // The position up to which events were selected
-	// Fewer may arrive, because a KurrentDB subscription skips the events outside its own filter
-	Estimated bool `json:"estimated,omitempty"`
+	Count uint64 `json:"count"`
+	firn.Redelivered
 }
 
 // RedeliveredOf converts the result of a redelivery.
-func RedeliveredOf(r *firn.Redelivered) Redelivered {
-	return Redelivered{r.Count(), r.Handled, r.Parked, r.Retrying, r.Waiting, r.Pending, r.Through, r.Estimated}
-}
+func RedeliveredOf(r *firn.Redelivered) Redelivered { return Redelivered{r.Count(), *r} }

@@ -109,6 +109,9 @@ components:
 
     # Additions to generated schemas.
     PlanRequest: {additionalProperties: false}
+    Archive: {description: "The layers that are archived in the bucket, and what is on the disk of the node that served the request"}
+    Bucket: {description: "The continuous backup. `url`, `endpoint` and the details in `trouble`, `advice` and `loss` require the `backup` or `operate` permission."}
+    BucketSpan: {description: A range of positions in which every point can be restored}
     Schedule:
       properties:
         events: {type: array, items: {$ref: NewEvent}, description: Without `id` and `causation_id`}

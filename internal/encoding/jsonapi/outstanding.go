@@ -1,8 +1,6 @@
 package jsonapi
 
 import (
-	"time"
-
 	"github.com/firndb/firn"
 )
 
@@ -22,28 +20,17 @@ type StreamSchedule struct {
 	CorrelationID string   `json:"correlation_id,omitzero"`
 }
 
-// StreamGroup is [firn.StreamGroup].
+// StreamGroup is [firn.StreamGroup] with the JSON form of its events.
 type StreamGroup struct {
-	Group      string        `json:"group"`
-	Paused     bool          `json:"paused"`
-	Consumers  uint32        `json:"consumers"`
-	MayConsume bool          `json:"may_consume"` // The caller may replay, drop and redeliver
-	Events     []EventStatus `json:"events"`
-	More       bool          `json:"more"` // There may be further unhandled events
+	firn.StreamGroup
+	Events []EventStatus `json:"events"` // By revision
+	More   bool          `json:"more"`
 }
 
-// EventStatus is [firn.EventStatus].
+// EventStatus is [firn.EventStatus], which tells revision 0 from none.
 type EventStatus struct {
-	Revision firn.Revision `json:"revision"`
-	Position firn.Position `json:"position"`
-	ID       firn.ID       `json:"id,omitzero"`   // Left out if the event is hidden
-	Type     string        `json:"type,omitzero"` // Left out if the event is hidden
-	// `pending`, `in_flight`, `retrying`, `parked`, `waiting`, `handled`, `dropped` or `passed`
-	State     firn.DeliveryState `json:"state"`
-	Failures  uint32             `json:"failures"`
-	LastError string             `json:"last_error"`
-	Time      time.Time          `json:"time,omitzero"`      // The end of its lease, its next attempt, or when it was parked or dropped
-	WaitsFor  *firn.Revision     `json:"waits_for,omitzero"` // The revision of the parked or retrying event that comes first
+	firn.EventStatus
+	WaitsFor *firn.Revision `json:"waits_for,omitzero"`
 }
 
 // OutstandingOf converts what is outstanding for a stream.
@@ -57,19 +44,19 @@ func OutstandingOf(o *firn.Outstanding) Outstanding {
 		for i := range events {
 			events[i] = EventStatusOf(&g.Events[i])
 		}
-		out.Groups = append(out.Groups, StreamGroup{g.Group, g.Paused, g.Consumers, g.MayConsume, events, g.More})
+		out.Groups = append(out.Groups, StreamGroup{g, events, g.More})
 	}
 	return out
 }
 
 // StreamScheduleOf converts a schedule of a stream.
 func StreamScheduleOf(s *firn.StreamSchedule) StreamSchedule {
-	return StreamSchedule{ScheduleOf(&s.ScheduleInfo), append([]string{}, s.Types...), s.CorrelationID}
+	return StreamSchedule{ScheduleOf(&s.ScheduleInfo), s.Types, s.CorrelationID}
 }
 
 // EventStatusOf converts the state of an event in a group.
 func EventStatusOf(e *firn.EventStatus) EventStatus {
-	out := EventStatus{e.Revision, e.Position, e.ID, e.Type, e.State, e.Failures, e.LastError, e.Time, nil}
+	out := EventStatus{*e, nil}
 	if e.State == firn.DeliveryWaiting {
 		out.WaitsFor = new(e.WaitsFor)
 	}

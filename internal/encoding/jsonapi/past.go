@@ -52,17 +52,6 @@ type LogEntry struct {
 	Partial      bool             `json:"partial,omitzero"` // The change is computed without the stream's hidden first events
 }
 
-// EventInfo identifies an event in a report.
-type EventInfo struct {
-	Revision     firn.Revision `json:"revision"`
-	Position     firn.Position `json:"position"`
-	Time         time.Time     `json:"time"`
-	ID           firn.ID       `json:"id"`
-	Type         string        `json:"type"`
-	Actor        string        `json:"actor,omitzero"`         // The authenticated user
-	ClaimedActor string        `json:"claimed_actor,omitzero"` // The name in the event's metadata, which is not verified
-}
-
 // Blame answers GET /v1/blame.
 type Blame struct {
 	At     State         `json:"at"`
@@ -73,14 +62,14 @@ type Blame struct {
 type BlamedField struct {
 	Path  string          `json:"path"` // A JSON Pointer
 	Value json.RawMessage `json:"value"`
-	Event *EventInfo      `json:"event,omitzero"`
+	Event *firn.EventInfo `json:"event,omitzero"`
 }
 
 // Bisection answers GET /v1/bisect.
 type Bisection struct {
 	At      State           `json:"at"`
 	Found   bool            `json:"found"`
-	Event   *EventInfo      `json:"event,omitzero"`
+	Event   *firn.EventInfo `json:"event,omitzero"`
 	State   json.RawMessage `json:"state,omitzero"` // The state after the event
 	Had     json.RawMessage `json:"had,omitzero"`   // The state before the event
 	AtStart bool            `json:"at_start"`       // The condition already holds after the first event

@@ -52,39 +52,9 @@ type SchedulePage struct {
 	More bool   `json:"more"`
 }
 
-// ScheduleStatus is [firn.ScheduleStatus].
-//
-// The counts are 0 unless the caller is allowed to see metrics or to append to every stream.
-type ScheduleStatus struct {
-	Paused  bool      `json:"paused"`
-	Now     time.Time `json:"time"` // The current time on the node
-	Next    time.Time `json:"next_due,omitzero"`
-	Pending uint64    `json:"pending"`
-	Skipped uint64    `json:"skipped"`
-	Failed  uint64    `json:"failed"`
-}
-
 // Paused answers a request to pause or resume the schedules.
 type Paused struct {
 	Paused bool `json:"paused"`
-}
-
-// ScheduleResult is [firn.ScheduleResult].
-type ScheduleResult struct {
-	Key   string    `json:"key"`
-	State string    `json:"state" openapi:"$ref: ScheduleState"`
-	Due   time.Time `json:"due,omitzero"`
-	// The position of the schedule's last change, or of the last event that it appended
-	Position firn.Position `json:"position,omitzero"`
-	// The id of the change that set the schedule. It is the causation id of the scheduled events
-	ID firn.ID `json:"id,omitzero"`
-	// The due time has passed, so the schedule fires immediately unless schedules are paused
-	Overdue  bool   `json:"overdue"`
-	Repeated bool   `json:"repeated"`        // An earlier attempt made the change
-	Doomed   string `json:"doomed,omitzero"` // Why the schedule that was set will be skipped, if that is already certain
-	// What else may be unexpected about the schedule that was set: new times that add or drop a firing,
-	// months that it leaves out, or a fold that is certain to refuse its events
-	Warning string `json:"warning,omitzero"`
 }
 
 // RetryScheduleRequest is the body of POST /v1/schedule/retry.
@@ -123,11 +93,6 @@ type LeftSchedule struct {
 // CancelSchedulesRequest is the body of POST /v1/schedules/cancel.
 type CancelSchedulesRequest struct {
 	Prefix string `json:"prefix"`
-}
-
-// ScheduleResultOf describes what an operation on a schedule has answered.
-func ScheduleResultOf(r *firn.ScheduleResult) ScheduleResult {
-	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated, Doomed: r.Doomed, Warning: r.Warning}
 }
 
 // ScheduleOf describes a schedule.

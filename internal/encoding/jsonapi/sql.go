@@ -42,19 +42,9 @@ type SQLResult struct {
 	Views    map[string]ViewUsed `json:"views"`    // The views that were read, by name
 	// Each column's type if it can be inferred from the statement alone, or null. Omitted if all are null
 	StaticTypes []firn.ColumnType `json:"static_types,omitzero" openapi:"type: array, items: {type: [string, 'null']}"`
-	Warnings    []SQLWarning      `json:"warnings,omitzero"` // Omitted if there are none
+	Warnings    []firn.SQLWarning `json:"warnings,omitzero"` // Omitted if there are none
 	// How long the query took on the node, including waiting. Omitted in the results of a watch
 	ElapsedMS float64 `json:"elapsed_ms,omitzero"`
-}
-
-// SQLWarning says why an answer may be incomplete or wrong.
-//
-// Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
-type SQLWarning struct {
-	// `failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`,
-	// `statement` or `measurement`. The last never fails a query. Later releases may add kinds
-	Kind    firn.SQLWarningKind `json:"kind"`
-	Message string              `json:"message"`
 }
 
 // ViewUsed is a view from which a query was answered.
@@ -75,9 +65,7 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 	dst = appendList(append(dst, `,"types":`...), r.Columns, func(dst []byte, c firn.Column) []byte {
 		return appendType(dst, c.Type)
 	})
-	dst = appendList(append(dst, `,"rows":`...), r.Rows, func(dst []byte, row []any) []byte {
-		return appendList(dst, row, AppendSQLValue)
-	})
+	dst = appendList(append(dst, `,"rows":`...), r.Rows, appendRow)
 	dst = fmt.Appendf(dst, `,"position":%d,"views":{`, uint64(r.Position))
 	for i, v := range r.Views {
 		if i > 0 {
@@ -104,6 +92,8 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 func Milliseconds(d time.Duration) float64 {
 	return float64((d+time.Microsecond-1)/time.Microsecond) / 1000
 }
+
+func appendRow(dst []byte, row []any) []byte { return appendList(dst, row, AppendSQLValue) }
 
 func appendType(dst []byte, t firn.ColumnType) []byte {
 	if t == "" {

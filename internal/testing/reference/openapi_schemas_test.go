@@ -6,9 +6,12 @@ import (
 	"go/types"
 	"path"
 	"reflect"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 const (
@@ -21,6 +24,7 @@ var fixedSchemas = map[string]string{
 	"string": "{type: string}", "bool": "{type: boolean}", "float64": "{type: number}",
 	"int": "{type: integer}", "uint32": "{type: integer}", "uint64": "{type: integer}",
 	"time.Time": "{type: string, format: date-time}", "firn.ID": "{type: string, format: uuid}", "json.RawMessage": "{}",
+	"any": "{}", "[]byte": "{type: string}", "time.Duration": "{$ref: Duration}",
 }
 
 // schemaNames has the structs whose schemas have other names; "" is an object without a name.
@@ -28,6 +32,8 @@ var fixedSchemas = map[string]string{
 var schemaNames = map[string]string{
 	"deploy.Report": "Plan", "deploy.ReportedChange": "PlanChange", "dryrun.Finding": "PlanFinding",
 	"dryrun.RollForward": "", "jsonapi.NameCount": "", "jsonapi.StoredCommand": "",
+	"firn.Appended": "AppendResult", "firn.ClockStatus": "Clock", "firn.ConditionError": "FailedCondition", "firn.ConstraintError": "FailedConstraint",
+	"wire.ArchiveStatus": "Archive", "wire.BucketStatus": "Bucket", "wire.NodeStatus": "Node", "wire.TaskStatus": "Task",
 }
 
 type goPackage struct {
@@ -69,6 +75,9 @@ func (a *api) resolve(dir string, typ ast.Expr) (string, string) {
 
 // schema returns the schema of a type that the package in dir refers to.
 func (a *api) schema(dir string, typ ast.Expr) *yaml.Node {
+	if fixed := fixedSchemas[types.ExprString(typ)]; fixed != "" {
+		return a.parse(fixed)
+	}
 	switch typ := typ.(type) {
 	case *ast.StarExpr:
 		return a.schema(dir, typ.X)
@@ -76,9 +85,6 @@ func (a *api) schema(dir string, typ ast.Expr) *yaml.Node {
 		return flow(mapping("type", "array", "items", a.schema(dir, typ.Elt)))
 	case *ast.MapType:
 		return flow(mapping("type", "object", "additionalProperties", a.schema(dir, typ.Value)))
-	}
-	if fixed := fixedSchemas[types.ExprString(typ)]; fixed != "" {
-		return a.parse(fixed)
 	}
 	return a.named(a.resolve(dir, typ))
 }
@@ -108,17 +114,22 @@ func (a *api) named(dir, name string) *yaml.Node {
 		name = other
 	}
 	if a.schemas[name] != nil {
+		if a.sources[name] != qualified {
+			a.t.Fatalf("%s and %s would share a schema; give one another name in schemaNames", a.sources[name], qualified)
+		}
 		return mapping("$ref", name)
 	}
 	object := mapping("type", "object")
 	if name != "" {
-		a.schemas[name] = object
+		a.schemas[name], a.sources[name] = object, qualified
 	}
-	if dir == jsonapiDir { // the first paragraph is for readers of Go
+	// Outside jsonapi, what a part describes has comments that are only for readers of Go.
+	usesComments := name != "" && get(a.parts, "components", "schemas", name, "properties") == nil
+	if dir == jsonapiDir || dir == "" && usesComments {
 		set(object, "description", prose(paragraphs(decl.doc)[1:]))
 	}
 	merge(object, mapping("required", flow(sequence()), "properties", mapping()))
-	a.addFields(object, dir, fields, false)
+	a.addFields(object, dir, fields, false, usesComments)
 	if len(get(object, "required").Content) == 0 {
 		take(object, "required")
 	}
@@ -129,18 +140,19 @@ func (a *api) named(dir, name string) *yaml.Node {
 }
 
 // addFields adds the fields of a struct as encoding/json writes them. All fields of an embedded
-// pointer are optional.
-func (a *api) addFields(object *yaml.Node, dir string, fields *ast.StructType, optional bool) {
+// pointer are optional. A field replaces an embedded one, and without a comment keeps its description.
+func (a *api) addFields(object *yaml.Node, dir string, fields *ast.StructType, optional, usesComments bool) {
+	properties, required := get(object, "properties"), get(object, "required")
 	for _, field := range fields.Fields.List {
 		if len(field.Names) == 0 {
 			_, isPointer := field.Type.(*ast.StarExpr)
 			dir, name := a.resolve(dir, field.Type)
-			a.addFields(object, dir, a.load(dir).types[name].Type.(*ast.StructType), optional || isPointer)
+			a.addFields(object, dir, a.load(dir).types[name].Type.(*ast.StructType), optional || isPointer, usesComments)
 			continue
 		}
 		tag := reflect.StructTag(strings.Trim(cmp.Or(field.Tag, &ast.BasicLit{}).Value, "`"))
 		name, omitted, _ := strings.Cut(tag.Get("json"), ",")
-		if name == "-" || !field.Names[0].IsExported() {
+		if name == "-" || tag.Get("openapi") == "-" || !field.Names[0].IsExported() {
 			continue
 		}
 		schema := a.parse("{" + tag.Get("openapi") + "}")
@@ -148,19 +160,30 @@ func (a *api) addFields(object *yaml.Node, dir string, fields *ast.StructType, o
 		if stated := take(schema, "required"); stated != nil {
 			isRequired = stated.Value == "true"
 		}
-		if get(schema, "type") == nil && get(schema, "$ref") == nil {
-			schema = merge(a.schema(dir, field.Type), schema)
-		}
-		// The comments of other packages speak of Go. A reference has the description of its schema.
-		if dir == jsonapiDir && get(schema, "$ref") == nil {
-			set(schema, "description", oneLine(field.Doc.Text()+field.Comment.Text()))
-		}
 		name = cmp.Or(name, field.Names[0].Name)
-		set(get(object, "properties"), name, schema)
-		if required := get(object, "required"); isRequired {
+		typ := field.Type
+		if _, isText := jsonapi.DurationIn(name, 0).(jsonapi.Duration); !isText && types.ExprString(typ) == "time.Duration" {
+			typ = ast.NewIdent("float64")
+		}
+		if get(schema, "type") == nil && get(schema, "$ref") == nil {
+			schema = merge(a.schema(dir, typ), schema)
+		}
+		// A reference has the description of its schema.
+		if (dir == jsonapiDir || usesComments) && get(schema, "$ref") == nil {
+			comment := paragraphs(field.Doc.Text() + field.Comment.Text())[0]
+			set(schema, "description", cmp.Or(oneLine(comment), descriptionOf(get(properties, name))))
+		}
+		take(properties, name)
+		set(properties, name, schema)
+		required.Content = slices.DeleteFunc(required.Content, func(n *yaml.Node) bool { return n.Value == name })
+		if isRequired {
 			required.Content = append(required.Content, scalar(name))
 		}
 	}
+}
+
+func descriptionOf(schema *yaml.Node) string {
+	return cmp.Or(get(schema, "description"), scalar("")).Value
 }
 
 func prose(paragraphs []string) string {

@@ -18,11 +18,12 @@ type api struct {
 	t        *testing.T
 	parts    *yaml.Node
 	schemas  map[string]*yaml.Node // those that were generated
+	sources  map[string]string     // the struct of each of those
 	packages map[string]*goPackage // by directory
 }
 
 func TestOpenAPI(t *testing.T) {
-	a := &api{t: t, parts: mapping(), schemas: map[string]*yaml.Node{}, packages: map[string]*goPackage{}}
+	a := &api{t: t, parts: mapping(), schemas: map[string]*yaml.Node{}, sources: map[string]string{}, packages: map[string]*goPackage{}}
 	for _, dir := range partDirs {
 		merge(a.parts, a.parse(read(t, dir+"/openapi.part.yaml")))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 // activity is what was appended last, and how the history is spread over time.
@@ -31,7 +32,7 @@ const (
 )
 
 // activity leaves archived events out, because the page must not wait for the bucket.
-func (v *visit) activity(cluster *jsonapi.Cluster) (a activity, err error) {
+func (v *visit) activity(cluster *statusjson.Cluster) (a activity, err error) {
 	first := params{"limit": 1}
 	if b := cluster.Bucket; b != nil && b.Archive != nil && b.Archive.Through > 0 {
 		a.Partial, first["from"] = true, firn.PositionPoint(b.Archive.Through+1).String()

@@ -62,7 +62,7 @@ func appendEvent(v *visit) (answer, error) {
 	return f.page(), nil
 }
 
-func (f *appendForm) send(v *visit) (none jsonapi.Written, err error) {
+func (f *appendForm) send(v *visit) (none firn.Written, err error) {
 	event := map[string]any{"stream": f.Stream, "type": f.Type, "id": f.ID, "expect": strings.TrimSpace(f.Expect)}
 	for _, part := range []struct{ name, text string }{{"data", f.Data}, {"metadata", f.Metadata}} {
 		if strings.TrimSpace(part.text) == "" {
@@ -82,7 +82,7 @@ func (f *appendForm) send(v *visit) (none jsonapi.Written, err error) {
 			return none, firn.Errorf(firn.ErrInvalid, "the schema version %.20q is not a number; use 1, 2, 3 … or leave it empty", f.Version)
 		}
 	}
-	done, err := post[jsonapi.AppendResult](v, "/v1/append", map[string]any{"events": []any{event}})
+	done, err := post[firn.Appended](v, "/v1/append", map[string]any{"events": []any{event}})
 	if err != nil {
 		return none, err
 	}

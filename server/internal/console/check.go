@@ -35,7 +35,7 @@ func showCheck(v *visit) (answer, error) {
 		return checkView{Source: exampleUpcaster}.page(), nil
 	}
 	d, err := v.definition("upcasters")
-	return checkView{Source: d.Source}.page(), err
+	return checkView{Source: string(d.Source)}.page(), err
 }
 
 func runCheck(v *visit) (answer, error) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server/internal/proxied"
 )
@@ -38,7 +38,7 @@ func streamCommand(stream string, words ...string) string {
 
 // addrFlag returns the flag that leads a command to this cluster, or "" if the
 // default does.
-func addrFlag(c *jsonapi.Cluster) string {
+func addrFlag(c *statusjson.Cluster) string {
 	var addresses []string
 	for _, n := range c.Nodes {
 		addresses = append(addresses, n.Address)

@@ -9,7 +9,9 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 	"github.com/firndb/firn/internal/fixedtext"
 )
 
@@ -35,7 +37,7 @@ const (
 var reportingNodes = regexp.MustCompile(`^nodes? \S+(, \S+)*: `)
 
 // clusterConcerns puts the urgent ones first.
-func clusterConcerns(c *jsonapi.Cluster) []concern {
+func clusterConcerns(c *statusjson.Cluster) []concern {
 	byUrgency := map[bool][]concern{}
 	add := func(urgent bool, format string, args ...any) {
 		byUrgency[urgent] = append(byUrgency[urgent], concern{Text: fmt.Sprintf(format, args...), Urgent: urgent})
@@ -92,17 +94,17 @@ func groupConcerns(groups []jsonapi.GroupInfo) (all []concern) {
 			lag = "about " + lag
 		}
 		switch {
-		case g.Lag == 0 || g.LagSeconds <= groupLagSecondsMax:
+		case g.Lag == 0 || g.LagTime.Seconds() <= groupLagSecondsMax:
 		case g.Consumers == 0:
 			add("is " + lag + " behind and has no consumer.")
 		default:
-			add("is " + lag + " behind. The oldest is from " + seconds(g.LagSeconds) + " ago.")
+			add("is " + lag + " behind. The oldest is from " + span(g.LagTime) + " ago.")
 		}
 	}
 	return all
 }
 
-func scheduleConcerns(s *jsonapi.ScheduleStatus) (all []concern) {
+func scheduleConcerns(s *firn.ScheduleStatus) (all []concern) {
 	if s.Paused {
 		all = append(all, concern{Text: "Schedules are paused, so none fires.", Schedules: "pending"})
 	} else if late := s.Now.Sub(s.Next); s.Pending > 0 && late > scheduleLateMax {
@@ -114,7 +116,7 @@ func scheduleConcerns(s *jsonapi.ScheduleStatus) (all []concern) {
 	return all
 }
 
-func viewConcerns(views []jsonapi.View) (all []concern) {
+func viewConcerns(views []firn.View) (all []concern) {
 	for _, v := range views {
 		add := func(urgent bool, text string) {
 			all = append(all, concern{Text: "View " + v.Name + " " + text, Urgent: urgent, Query: selectFrom(v.Name)})

@@ -60,7 +60,7 @@ func protectionsOf(kind string, d *jsonapi.Definition) protections {
 	if kind != "folds" {
 		return protections{}
 	}
-	fold, err := snapshot.Parse([]byte(d.Source), firn.DecimalNumbers) // any text can be read with them
+	fold, err := snapshot.Parse(d.Source, firn.DecimalNumbers) // any text can be read with them
 	if err != nil {
 		return protections{}
 	}
@@ -86,7 +86,7 @@ func (v *visit) definitions(kind string) (all []definition, err error) {
 	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+kind)
 	for _, d := range list.Definitions {
 		var source struct{ Category names }
-		if yaml.Unmarshal(strictyaml.Normalize([]byte(d.Source)), &source) != nil {
+		if yaml.Unmarshal(strictyaml.Normalize(d.Source), &source) != nil {
 			source.Category = names{"unknown"}
 		}
 		all = append(all, definition{d, source.Category, protectionsOf(kind, &d)})
@@ -120,7 +120,9 @@ type definitionView struct {
 	MayRead   bool // dry runs and queries need that
 }
 
-func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
+func (d definitionView) InForce() bool {
+	return d.Version == d.Versions[0].Version && len(d.Source) > 0
+}
 
 func (d definitionView) Managed() *managed { return managedOf(d.Versions) }
 
@@ -130,7 +132,7 @@ func (d definitionView) Protections() protections { return protectionsOf(d.Kind,
 func (d definitionView) Select() string { return selectFrom(d.Name) }
 
 // Text is the source, indented if it is JSON.
-func (d definitionView) Text() []token { return textTokens([]byte(d.Source), d.Source) }
+func (d definitionView) Text() []token { return textTokens(d.Source, string(d.Source)) }
 
 func definitionRoute(kind, name string) string {
 	return "/v1/definitions/" + segment(kind) + "/" + segment(name)

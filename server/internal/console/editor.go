@@ -72,13 +72,13 @@ func showEditor(v *visit) (answer, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.Source, e.Expect, e.Managed = d.Source, expectationOf(d.Versions[0]), d.Managed()
+		e.Source, e.Expect, e.Managed = string(d.Source), expectationOf(d.Versions[0]), d.Managed()
 	}
 	return e.page(), nil
 }
 
 func expectationOf(latest jsonapi.Definition) string {
-	if latest.Source == "" { // deleted
+	if len(latest.Source) == 0 { // deleted
 		return "none"
 	}
 	return fmt.Sprint(latest.Version)

@@ -40,7 +40,7 @@ func (e *eraseView) show(v *visit) (answer, error) {
 		return nil, err
 	}
 	if e.Name != "" {
-		plan, err := e.send(v, jsonapi.EraseRequest{DryRun: true})
+		plan, err := e.send(v, firn.EraseRequest{DryRun: true})
 		if e.Problem = cmp.Or(e.Problem, err); err == nil {
 			e.Plan = &plan
 		}
@@ -59,14 +59,14 @@ func submitErase(v *visit) (answer, error) {
 		e.Problem = firn.Errorf(firn.ErrInvalid, "nothing was erased, because you typed %.80q and not %.80q", v.param("confirm"), e.Name)
 		return e.show(v)
 	}
-	done, err := e.send(v, jsonapi.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force})
+	done, err := e.send(v, firn.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force})
 	if e.Problem = err; err != nil {
 		return e.show(v)
 	}
 	return redirect(link("erase", params{"done": done.ID})), nil
 }
 
-func (e *eraseView) send(v *visit, r jsonapi.EraseRequest) (jsonapi.Erasure, error) {
+func (e *eraseView) send(v *visit, r firn.EraseRequest) (jsonapi.Erasure, error) {
 	r.Prefix = e.Prefix
 	switch e.Kind {
 	case "stream":

@@ -46,7 +46,7 @@ func (v *visit) replacingRules() (all []personalRule) {
 	}
 	for _, d := range list.Definitions {
 		var source struct{ Personal []personalRule }
-		if yaml.Unmarshal(strictyaml.Normalize([]byte(d.Source)), &source) == nil {
+		if yaml.Unmarshal(strictyaml.Normalize(d.Source), &source) == nil {
 			all = append(all, source.Personal...)
 		}
 	}

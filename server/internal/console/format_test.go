@@ -9,7 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
+	"github.com/firndb/firn/server/wire"
 )
 
 func TestIndentJSON(t *testing.T) {
@@ -48,9 +49,9 @@ func TestMonthBefore(t *testing.T) {
 
 func TestClusterConcerns(t *testing.T) {
 	warnings := []string{"clock", "nodes n1, n3: risky", "node n3: the last reload of the issuers failed", "node n3 refuses this node: old"}
-	got := clusterConcerns(&jsonapi.Cluster{Node: "n1", Warnings: warnings, Nodes: []jsonapi.Node{
+	got := clusterConcerns(&statusjson.Cluster{Node: "n1", Warnings: warnings, Nodes: []wire.NodeStatus{
 		{ID: "n1", Up: true, DiskFree: 1 << 40}, {ID: "n2"}, {ID: "n3", Up: true, Lag: 5000, DiskFree: 1 << 20, Damage: "log"},
-	}, Tasks: []jsonapi.Task{{Node: "n1", Name: "audit", LastError: "over"}, {Node: "n3", Name: "scrub", Failures: 1, LastError: "full"}, {Name: "certificates", Failures: 1}}})
+	}, Tasks: []wire.TaskStatus{{Node: "n1", Name: "audit", LastError: "over"}, {Node: "n3", Name: "scrub", Failures: 1, LastError: "full"}, {Name: "certificates", Failures: 1}}})
 	want := []string{
 		"no leader", "n2 is not responding", "n3 has corrupt", "Node n3: the last reload", "certificates", "n3 is 5,000", "only 1.0 MiB",
 		"n1 reports: clock", "Nodes n1, n3: risky", "n1 reports: node n3 refuses", "scrub is failing on node n3: full",

@@ -8,7 +8,7 @@ import (
 // rewindView is the form that takes a point, or the confirmation of its effect.
 type rewindView struct {
 	Group, To string
-	Preview   *jsonapi.Rewound
+	Preview   *firn.Rewound
 	Problem   error
 }
 
@@ -42,7 +42,7 @@ func rewind(v *visit) (answer, error) {
 	return v.returnWith("rewind", done.Redelivered), nil
 }
 
-func requestRewind(v *visit, dryRun bool) (*jsonapi.Rewound, error) {
+func requestRewind(v *visit, dryRun bool) (*firn.Rewound, error) {
 	to, err := v.parsePoint(v.param("to"), false)
 	if err != nil {
 		return nil, err
@@ -50,5 +50,5 @@ func requestRewind(v *visit, dryRun bool) (*jsonapi.Rewound, error) {
 	if to.IsZero() {
 		return nil, firn.Errorf(firn.ErrInvalid, "a point to rewind to is required; enter a time, a position, start or end")
 	}
-	return postToGroup[*jsonapi.Rewound](v, "rewind", jsonapi.RewindRequest{To: to.String(), DryRun: dryRun})
+	return postToGroup[*firn.Rewound](v, "rewind", jsonapi.RewindRequest{To: to.String(), DryRun: dryRun})
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 // groupTrend is the chart of one group's lag.
@@ -18,7 +19,7 @@ func (v *visit) groupTrend(name string, sampled time.Time) (*groupTrend, error) 
 	if !v.viewer.SeesFigures || v.param("sampled") == fmt.Sprint(sampled.Unix()) {
 		return nil, nil
 	}
-	cluster, err := get[jsonapi.Cluster](v, "/v1/cluster")
+	cluster, err := get[statusjson.Cluster](v, "/v1/cluster")
 	if err != nil {
 		return nil, err
 	}

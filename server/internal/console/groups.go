@@ -49,8 +49,8 @@ func (g groupView) Bypassing() []string {
 func (g groupView) LagNote() string {
 	switch {
 	case g.Lag > 0:
-		return "Oldest from " + seconds(g.LagSeconds) + " ago"
-	case g.Parked+g.WaitingEvents+g.WaitingStreams > 0:
+		return "Oldest from " + span(g.LagTime) + " ago"
+	case g.Parked+g.WaitingEvents+g.Waiting > 0:
 		return "Without parked and waiting events"
 	case g.InFlight+g.Retrying > 0:
 		return "Some events are not settled yet"
@@ -71,7 +71,7 @@ func (groupView) State(e jsonapi.UnsettledEvent, now time.Time) string {
 
 // Retries says what happens to an event that fails.
 func (g groupView) Retries() string {
-	retries, first, longest := g.Group.MaxAttempts-1, time.Duration(g.Group.RetryMin), time.Duration(g.Group.RetryMax)
+	retries, first, longest := g.Group.MaxAttempts-1, g.Group.RetryMin, g.Group.RetryMax
 	if retries == 0 {
 		return "None. An event that fails is parked at once."
 	}
@@ -83,7 +83,7 @@ func (g groupView) Retries() string {
 }
 
 func (g groupView) Lease() string {
-	return "A consumer has " + exactSpan(time.Duration(g.Group.Lease)) + " for each attempt."
+	return "A consumer has " + exactSpan(g.Group.Lease) + " for each attempt."
 }
 
 // exactSpan writes a length of time in the largest unit that needs no rounding.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -17,11 +18,11 @@ type managed struct {
 func managedOf(versions []jsonapi.Definition) *managed {
 	var history []firn.Definition
 	for _, d := range slices.Backward(versions) {
-		history = append(history, firn.Definition{Version: d.Version, Source: []byte(d.Source), Applied: d.Applied})
+		history = append(history, d.Definition)
 	}
 	applied, found := firn.LastApplied(history)
 	if !found {
 		return nil
 	}
-	return &managed{Version: applied.Version, Drifted: string(applied.Source) != versions[0].Source}
+	return &managed{Version: applied.Version, Drifted: !bytes.Equal(applied.Source, versions[0].Source)}
 }

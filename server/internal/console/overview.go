@@ -9,10 +9,11 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 type overview struct {
-	Cluster  jsonapi.Cluster
+	Cluster  statusjson.Cluster
 	Stats    *jsonapi.Stats // nil: the viewer may not see them
 	Groups   []jsonapi.GroupInfo
 	Concerns []concern
@@ -41,7 +42,7 @@ func (o overview) IsWell() bool {
 
 // showOverview also works without a leader, when it is needed most.
 func showOverview(v *visit) (answer, error) {
-	cluster, err := get[jsonapi.Cluster](v, "/v1/cluster")
+	cluster, err := get[statusjson.Cluster](v, "/v1/cluster")
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +56,7 @@ func showOverview(v *visit) (answer, error) {
 		}
 	}
 	if cluster.Leader != "" {
-		if status, err := get[jsonapi.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
+		if status, err := get[firn.ScheduleStatus](v, "/v1/schedules/status", params{"timeout": "2s"}); o.loaded("Schedules", err) {
 			o.Concerns = append(o.Concerns, scheduleConcerns(&status)...)
 		}
 	}

@@ -14,8 +14,10 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 	"github.com/firndb/firn/server/internal/console"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
 func TestOverviewSaysWhatItCannotCheck(t *testing.T) {
@@ -42,7 +44,7 @@ func TestOverviewSaysWhatItCannotCheck(t *testing.T) {
 func TestOverviewStatesFactsWithoutAlarm(t *testing.T) {
 	t.Parallel()
 	const well, alarm = "Nothing needs attention", "Needs attention"
-	now := jsonapi.Cluster{Leader: "n1", Access: "open", Nodes: []jsonapi.Node{{Up: true, DiskFree: 1 << 40, Address: "127.0.0.1:1", HTTP: "localhost:2"}}}
+	now := statusjson.Cluster{Leader: "n1", Access: "open", Nodes: []wire.NodeStatus{{Up: true, DiskFree: 1 << 40, Address: "127.0.0.1:1", HTTP: "localhost:2"}}}
 	var groups jsonapi.GroupList
 	cluster := servertest.Start(t, 1)
 	api := http.NewServeMux()

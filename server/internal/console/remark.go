@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 // remark is a fact that the overview states without asking for attention.
@@ -34,7 +35,7 @@ func (o *overview) noteAccess(r *http.Request) {
 	}
 }
 
-func isOnLoopback(c *jsonapi.Cluster, r *http.Request) bool {
+func isOnLoopback(c *statusjson.Cluster, r *http.Request) bool {
 	var addresses []string
 	if local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok {
 		addresses = append(addresses, local.String())
@@ -56,7 +57,7 @@ func groupRemarks(groups []jsonapi.GroupInfo) (all []remark) {
 		case g.Consumers > 0 || g.ProgressHidden:
 		case g.Lag == 0:
 			idle = append(idle, g.Group.Name)
-		case g.LagSeconds <= groupLagSecondsMax:
+		case g.LagTime.Seconds() <= groupLagSecondsMax:
 			behind = append(behind, g.Group.Name)
 		}
 	}

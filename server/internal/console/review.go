@@ -64,7 +64,7 @@ func (r *review) hasNewerVersion() bool {
 // showNewerVersion puts it beside the viewer's text, so that the next save replaces it knowingly.
 func (r *review) showNewerVersion() (answer, error) {
 	e, latest := r.Editor, r.versions[0]
-	if latest.Source == e.Source { // the form was sent twice
+	if string(latest.Source) == e.Source { // the form was sent twice
 		return r.showSaved(&latest), nil
 	}
 	e.Newer, e.Name, e.Expect = &latest, r.Name, expectationOf(latest)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 func (s *scheduleView) MayMove() bool { return s.mayChange && s.State == "pending" }
@@ -50,7 +49,7 @@ func changeSchedule(v *visit) (answer, error) {
 	return redirect(link("schedule", params{"key": s.Key, "id": done.ID})), nil
 }
 
-func (s *scheduleView) change(v *visit) (none jsonapi.ScheduleResult, err error) {
+func (s *scheduleView) change(v *visit) (none firn.ScheduleResult, err error) {
 	action := v.param("do")
 	request := map[string]any{"key": s.ID} // several teams may have the key
 	switch action {
@@ -67,5 +66,5 @@ func (s *scheduleView) change(v *visit) (none jsonapi.ScheduleResult, err error)
 	if v.param("seen") != fmt.Sprint(s.Position) && !endsSeries {
 		return none, firn.Errorf(firn.ErrConflict, "the schedule has changed since you opened it, so this request did nothing; check its new state below")
 	}
-	return post[jsonapi.ScheduleResult](v, "/v1/schedule/"+action, request)
+	return post[firn.ScheduleResult](v, "/v1/schedule/"+action, request)
 }

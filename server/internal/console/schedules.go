@@ -11,7 +11,7 @@ import (
 
 type schedulesView struct {
 	jsonapi.SchedulePage
-	Status               jsonapi.ScheduleStatus
+	Status               firn.ScheduleStatus
 	States               []string
 	State, Prefix, Order string
 	NextPage             string
@@ -37,7 +37,7 @@ func showSchedules(v *visit) (_ answer, err error) {
 		States: []string{"pending", "failed", "skipped", "fired", "cancelled"},
 		State:  cmp.Or(v.param("state"), "pending"), Prefix: v.param("prefix"), Order: v.param("order"),
 	}
-	if s.Status, err = get[jsonapi.ScheduleStatus](v, "/v1/schedules/status"); err != nil {
+	if s.Status, err = get[firn.ScheduleStatus](v, "/v1/schedules/status"); err != nil {
 		return nil, err
 	}
 	filter, order := params{"state": s.State, "prefix": s.Prefix, "after": v.param("after")}, params{"order": s.Order}

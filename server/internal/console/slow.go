@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 // slowPage has the latest slow queries of all members.
@@ -18,14 +19,14 @@ type slowPage struct {
 }
 
 type slowQuery struct {
-	jsonapi.SlowQuery
+	firn.SlowQuery
 	Node string
 }
 
-func (q slowQuery) Elapsed() string { return elapsed(q.ElapsedMS) }
+func (q slowQuery) Elapsed() string { return elapsed(jsonapi.Milliseconds(q.SlowQuery.Elapsed)) }
 
 func showSlowQueries(v *visit) (answer, error) {
-	cluster, err := get[jsonapi.Cluster](v, "/v1/cluster")
+	cluster, err := get[statusjson.Cluster](v, "/v1/cluster")
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +36,7 @@ func showSlowQueries(v *visit) (answer, error) {
 			p.Missing = append(p.Missing, fmt.Sprintf("Node %s is down", n.ID))
 			continue
 		}
-		list, err := get[jsonapi.SlowQueries](v, "/v1/sql/slow", params{"node": n.ID, "timeout": "2s"})
+		list, err := get[firn.SlowQueries](v, "/v1/sql/slow", params{"node": n.ID, "timeout": "2s"})
 		if errors.Is(err, firn.ErrForbidden) {
 			return nil, err
 		}
@@ -49,12 +50,12 @@ func showSlowQueries(v *visit) (answer, error) {
 	return page{template: "slow", data: p, Title: "Slow queries", Section: "sql"}, nil
 }
 
-func (p *slowPage) add(list *jsonapi.SlowQueries) {
-	for _, q := range list.Queries {
+func (p *slowPage) add(list *firn.SlowQueries) {
+	for _, q := range list.Latest {
 		p.Queries = append(p.Queries, slowQuery{q, list.Node})
 	}
-	p.Earlier += list.Total - uint64(len(list.Queries))
-	if threshold := elapsed(list.ThresholdMS); !slices.Contains(p.Thresholds, threshold) {
+	p.Earlier += list.Total - uint64(len(list.Latest))
+	if threshold := elapsed(jsonapi.Milliseconds(list.Threshold)); !slices.Contains(p.Thresholds, threshold) {
 		p.Thresholds = append(p.Thresholds, threshold)
 	}
 }

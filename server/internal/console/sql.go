@@ -35,7 +35,7 @@ type sqlPage struct {
 type failedRows struct {
 	View  string
 	Count uint64
-	First []jsonapi.ViewFailure
+	First []firn.ViewFailure
 }
 
 const failuresShown = 5
@@ -126,7 +126,7 @@ func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
 }
 
 func (s *sqlPage) readFailures(v *visit, result *jsonapi.SQLResult) error {
-	later := func(f jsonapi.ViewFailure) bool { return f.Position > result.Position }
+	later := func(f firn.ViewFailure) bool { return f.Position > result.Position }
 	for _, name := range slices.Sorted(maps.Keys(result.Views)) {
 		failed := result.Views[name].Failed
 		if failed == 0 {

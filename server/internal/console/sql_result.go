@@ -45,7 +45,7 @@ const (
 )
 
 // newResultTable links to streams as they were at the answer's position, if that is in the past.
-func newResultTable(r *jsonapi.SQLResult, views []jsonapi.View, a *sqlAddress) *resultTable {
+func newResultTable(r *jsonapi.SQLResult, views []firn.View, a *sqlAddress) *resultTable {
 	t := &resultTable{Total: len(r.Rows), Position: r.Position, Elapsed: elapsed(r.ElapsedMS), Download: downloadLink(a, r)}
 	t.Limited = reachesLimit(a.Query, t.Total)
 	for i, name := range r.Columns {

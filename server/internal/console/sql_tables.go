@@ -11,7 +11,7 @@ import (
 // tableList is what a query can read.
 type tableList struct {
 	At      string // which the links keep
-	Views   []jsonapi.View
+	Views   []firn.View
 	Tables  []table
 	Suggest string // the command that makes a first view
 
@@ -20,9 +20,9 @@ type tableList struct {
 
 type table struct {
 	Name    string
-	View    *jsonapi.View // nil: events, or a history
+	View    *firn.View // nil: events, or a history
 	Purpose string
-	Columns []jsonapi.Column
+	Columns []firn.Column
 	Open    bool // its columns are shown at first
 }
 
@@ -43,10 +43,10 @@ func (t table) Built() uint64 {
 
 // The columns that no definition names. A test compares them with what queries return.
 var (
-	keyColumn      = []jsonapi.Column{{Name: "_key", Type: firn.TextColumn}}
-	rowColumns     = []jsonapi.Column{{Name: "_position", Type: firn.IntegerColumn}, {Name: "_partial", Type: firn.BooleanColumn}}
-	historyColumns = []jsonapi.Column{{Name: "_partial", Type: firn.BooleanColumn}, {Name: "_from", Type: firn.IntegerColumn}, {Name: "_until", Type: firn.IntegerColumn}}
-	eventColumns   = []jsonapi.Column{
+	keyColumn      = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
+	rowColumns     = []firn.Column{{Name: "_position", Type: firn.IntegerColumn}, {Name: "_partial", Type: firn.BooleanColumn}}
+	historyColumns = []firn.Column{{Name: "_partial", Type: firn.BooleanColumn}, {Name: "_from", Type: firn.IntegerColumn}, {Name: "_until", Type: firn.IntegerColumn}}
+	eventColumns   = []firn.Column{
 		{Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn}, {Name: "category", Type: firn.TextColumn},
 		{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
 		{Name: "data", Type: firn.JSONColumn}, {Name: "metadata", Type: firn.JSONColumn}, {Name: "tags", Type: firn.JSONColumn},
@@ -84,7 +84,7 @@ func (v *visit) tables(at string) (l tableList, err error) {
 
 // poll returns the address that refreshes the list, while there is progress to show.
 func (l tableList) poll() string {
-	if !slices.ContainsFunc(l.Views, func(v jsonapi.View) bool { return v.Building != nil || v.Lag > viewLagMax }) {
+	if !slices.ContainsFunc(l.Views, func(v firn.View) bool { return v.Building != nil || v.Lag > viewLagMax }) {
 		return ""
 	}
 	return link("tables", params{"at": l.At})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 	"github.com/firndb/firn/server/internal/trends"
 )
 
@@ -28,7 +29,7 @@ func lastSampled(now time.Time) time.Time {
 }
 
 // trends asks all nodes at once, and does not ask again: the page must not wait for a sick one.
-func (v *visit) trends(cluster *jsonapi.Cluster, end time.Time) *clusterTrends {
+func (v *visit) trends(cluster *statusjson.Cluster, end time.Time) *clusterTrends {
 	answers, errs := make([]jsonapi.Trends, len(cluster.Nodes)), make([]error, len(cluster.Nodes))
 	var asking sync.WaitGroup
 	for i, n := range cluster.Nodes {

@@ -62,7 +62,7 @@ func (e *editor) check(v *visit) error {
 		}
 		return err
 	case "views":
-		c, err := post[jsonapi.ViewCheck](v, route, request)
+		c, err := post[firn.ViewCheck](v, route, request)
 		if err == nil {
 			e.Trial = viewTrial(&c)
 		}
@@ -73,7 +73,7 @@ func (e *editor) check(v *visit) error {
 	return err
 }
 
-func viewTrial(c *jsonapi.ViewCheck) *trial {
+func viewTrial(c *firn.ViewCheck) *trial {
 	t := &trial{Summary: fmt.Sprintf("Made %s from %s", count(c.Rows, "row"), count(c.Events, "event")), Events: c.Events, Failed: c.Failed, Notes: c.Warnings}
 	for _, f := range c.Failures {
 		t.Failures = append(t.Failures, jsonapi.CheckFailure{Stream: f.Stream, Revision: f.Revision, Position: f.Position, Type: f.Type, Reason: f.Reason})

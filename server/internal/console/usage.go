@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 	"github.com/firndb/firn/server/internal/usage"
 )
 
@@ -25,7 +26,7 @@ type usageRow struct {
 }
 
 // usage asks all nodes at once, and does not ask again: the page must not wait for a sick one.
-func (v *visit) usage(cluster *jsonapi.Cluster) *clusterUsage {
+func (v *visit) usage(cluster *statusjson.Cluster) *clusterUsage {
 	answers := make([]*jsonapi.Usage, len(cluster.Nodes))
 	var asking sync.WaitGroup
 	for i, n := range cluster.Nodes {

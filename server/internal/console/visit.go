@@ -93,9 +93,7 @@ func post[T any](v *visit, target string, request any) (T, error) {
 
 func send[T any](v *visit, method, target string, request any) (result T, err error) {
 	var body bytes.Buffer
-	encoder := json.NewEncoder(&body)
-	encoder.SetEscapeHTML(false) // an event's data is stored as it is sent
-	if err := encoder.Encode(request); err != nil {
+	if err := jsonapi.WriteLine(&body, request); err != nil {
 		return result, err
 	}
 	return call[T](v, method, target, body.Bytes())
@@ -121,7 +119,7 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	w := response{header: http.Header{}, status: http.StatusOK}
 	v.api.ServeHTTP(&w, r)
 	if w.status == http.StatusOK {
-		err = json.Unmarshal(w.Bytes(), &result)
+		err = jsonapi.Unmarshal(w.Bytes(), &result)
 		return result, err
 	}
 	var problem jsonapi.Problem

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
@@ -121,9 +121,7 @@ func sendLines(a *answer, out *bytes.Buffer) error {
 
 func (o *outcome) writeTo(out *bytes.Buffer) {
 	if o.err == nil {
-		e := json.NewEncoder(out)
-		e.SetEscapeHTML(false)
-		o.err = e.Encode(struct {
+		o.err = jsonapi.WriteLine(out, struct {
 			Index  int `json:"index"`
 			Result any `json:"result"`
 		}{o.index, o.result})

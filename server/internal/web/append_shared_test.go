@@ -31,7 +31,7 @@ func (d *door) share(t *testing.T, head string, lines ...string) string {
 		}
 		o := decoded[struct {
 			Index   int
-			Result  *jsonapi.AppendResult
+			Result  *firn.Appended
 			Problem *jsonapi.Problem
 		}](t, answer{status: 200, body: line})
 		if o.Problem != nil {

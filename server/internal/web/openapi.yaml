@@ -1729,16 +1729,15 @@ components:
       type: object
       required: [writes, position, repeated]
       properties:
-        writes: {type: array, items: {$ref: "#/components/schemas/Written"}, description: One for each stream that was written}
-        position: {type: integer, description: 'The position of the last event, or the position at which the conditions held'}
-        time: {type: string, format: date-time}
+        writes: {type: array, items: {$ref: "#/components/schemas/Written"}, description: 'One for each stream that was written, in the order given'}
+        position: {type: integer, description: 'The position of the last event, or without events, the position at which the conditions held'}
+        time: {type: string, format: date-time, description: When the events were recorded. It is not set if there are none}
         repeated: {type: boolean, description: 'An earlier attempt stored the events, and this is its result'}
-        hidden: {type: boolean, description: Some events of that attempt can no longer be read}
-        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One result for each schedule change in the request}
+        hidden: {type: boolean, description: 'Some events of that attempt can no longer be read: they were truncated or deleted, or have expired'}
+        schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: 'One result for each schedule change, in the order given'}
         last_unchecked: {type: string, description: A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`}
     Archive:
       type: object
-      description: The layers that are archived in the bucket, and what is on the disk of the node that served the request
       required: [state, layers, through, bytes, local_layers, local_bytes, cached_bytes, cache_bytes_max, retired, copying]
       properties:
         state: {type: string, description: '`on`, `off`, or `kept` if no further layers are being archived'}
@@ -1753,6 +1752,7 @@ components:
         trouble: {type: string, description: Why layers are not being archived}
         holds: {type: array, items: {type: string}, description: Restored histories that prevent objects from being deleted}
         copying: {type: integer, description: Layers whose objects still belong to the history before a restore}
+      description: "The layers that are archived in the bucket, and what is on the disk of the node that served the request"
     Bisection:
       type: object
       required: [at, found, at_start, at_end, doubtful, exact]
@@ -1782,7 +1782,6 @@ components:
         event: {$ref: "#/components/schemas/EventInfo"}
     Bucket:
       type: object
-      description: The continuous backup. `url`, `endpoint` and the details in `trouble`, `advice` and `loss` require the `backup` or `operate` permission.
       required: [keep, lag_seconds, spans, stranded]
       properties:
         url: {type: string}
@@ -1791,24 +1790,25 @@ components:
         lag_seconds: {type: number, description: How long this node has had changes that are not in the bucket}
         upload: {type: string, format: date-time, description: The upload time of the newest object}
         base: {type: string, format: date-time, description: When the newest base backup was taken}
-        spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: Oldest first. There is a gap between any two spans}
+        spans: {type: array, items: {$ref: "#/components/schemas/BucketSpan"}, description: 'The newest spans, oldest first. There is a gap between any two'}
         stranded: {type: boolean, description: The newest events cannot be restored until a base backup finishes}
         trouble: {type: string, description: Why the backup is not advancing or cannot be restored}
         advice: {type: string, description: Advice about bucket settings that harm backups}
         archive: {$ref: "#/components/schemas/Archive"}
-        checked: {type: string, format: date-time, description: When the leader last read the bucket. Omitted if it never has}
+        checked: {type: string, format: date-time, description: When the leader last read the bucket. It is not set if it never has}
         unopened_objects: {type: integer, description: Objects that the leader has listed but not yet opened}
         loss: {type: string, description: The last objects that were found missing or unreadable. This is still reported after they are repaired}
         loss_found: {type: string, format: date-time}
+      description: "The continuous backup. `url`, `endpoint` and the details in `trouble`, `advice` and `loss` require the `backup` or `operate` permission."
     BucketSpan:
       type: object
-      description: A range of positions in which every point can be restored
       required: [from, to]
       properties:
         from: {type: integer}
         to: {type: integer}
-        from_time: {type: string, format: date-time}
+        from_time: {type: string, format: date-time, description: 'The time of that event, if it is known'}
         to_time: {type: string, format: date-time}
+      description: A range of positions in which every point can be restored
     Caller:
       type: object
       required: [name, proof, admin, roles, rights, allow, deny]
@@ -1873,7 +1873,7 @@ components:
       required: [name, type]
       properties:
         name: {type: string}
-        type: {type: string}
+        type: {type: string, description: 'Empty only in a SQL result, for a computed column whose values have no common type'}
     Consumer:
       type: object
       description: The HTTP requests of one user from one host count as one consumer, and so does a connection.
@@ -1910,20 +1910,20 @@ components:
         source: {type: string, description: 'The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`'}
         expect: {$ref: "#/components/schemas/Expectation"}
         numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its setting, and a new definition gets `decimal`'}
-        force: {type: boolean, description: Change `numbers` even if snapshots that cannot be recomputed depend on it}
+        force: {type: boolean, description: Change the arithmetic even if snapshots that cannot be recomputed depend on it}
         weaken: {type: boolean, description: 'Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on which one depends'}
     Definition:
       type: object
       required: [name, version, position, time, source]
       properties:
         name: {type: string}
-        version: {type: integer, description: From 1}
-        position: {type: integer}
+        version: {type: integer, description: From 1. Each change adds one}
+        position: {type: integer, description: The position of the event in $definitions that records this version}
         time: {type: string, format: date-time}
         actor: {type: string}
-        source: {type: string, description: Empty if this version deleted the definition}
-        numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic that the rules of a fold, view or upcaster use'}
-        applied: {type: boolean, description: '`firn apply` created this version'}
+        source: {type: string, description: The text as it was given. Empty if this version deleted the definition}
+        numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic that the rules of a fold, view or upcaster use. It is not set if the version deletes them'}
+        applied: {type: boolean, description: 'A deployment, such as `firn apply`, created this version'}
         affected: {$ref: "#/components/schemas/Affected"}
     DefinitionList:
       type: object
@@ -1968,13 +1968,13 @@ components:
       type: object
       description: Give one of `stream`, `subject` and `stream_prefixes`.
       properties:
-        id: {type: string, format: uuid, description: A request with a known id returns that erasure}
-        stream: {type: string, description: 'The stream to erase. It is tombstoned, its events lose their content, and its schedules are cancelled'}
+        id: {type: string, format: uuid, description: A request with a known id returns that erasure. The default is a new id}
+        stream: {type: string, description: 'The stream to erase. It is tombstoned, its events lose their content, and the schedules that append to it are cancelled'}
         subject: {type: string, description: 'A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal'}
-        prefix: {type: string, minLength: 1, description: Erase the subject only in streams whose names begin with this}
+        prefix: {type: string, minLength: 1, description: 'Erase the subject only in streams whose names begin with this, such as those of one tenant'}
         dry_run: {type: boolean, description: Only report what would change}
         purge: {type: boolean, description: 'Remove the data from the nodes'' files immediately, and wait until that is done'}
-        force: {type: boolean, description: 'Also delete snapshots that cannot be recomputed because they cover hidden events. With `stream_prefixes`, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
+        force: {type: boolean, description: 'Also delete snapshots that cannot be recomputed because they cover hidden events, so that the stream''s state loses those events. Also replace values on which a fold''s constraints depend. With stream prefixes, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
         stream_prefixes: {type: array, items: {type: string}, minItems: 1, maxItems: 256, description: 'Erase every stream that begins with one of these, with its metadata and schedules'}
     Erasure:
       type: object
@@ -2092,13 +2092,13 @@ components:
       properties:
         revision: {type: integer}
         position: {type: integer}
-        id: {type: string, format: uuid, description: Left out if the event is hidden}
-        type: {type: string, description: Left out if the event is hidden}
+        id: {type: string, format: uuid, description: It is not set if the event is hidden}
+        type: {type: string, description: It is not set if the event is hidden}
         state: {type: string, description: '`pending`, `in_flight`, `retrying`, `parked`, `waiting`, `handled`, `dropped` or `passed`'}
-        failures: {type: integer}
-        last_error: {type: string}
+        failures: {type: integer, description: The number of failed attempts}
+        last_error: {type: string, description: 'Empty if there was no error, or if the event has since been erased or hidden'}
         time: {type: string, format: date-time, description: 'The end of its lease, its next attempt, or when it was parked or dropped'}
-        waits_for: {type: integer, description: The revision of the parked or retrying event that comes first}
+        waits_for: {type: integer, description: 'If it is waiting: the revision of the parked or retrying event that comes first'}
     ExtendRequest:
       type: object
       required: [tokens]
@@ -2114,7 +2114,7 @@ components:
       description: The first event that matches a `failIfEventsMatch`.
       required: [index, head, position, stream, revision, type, id]
       properties:
-        index: {type: integer, description: 'The index of the failed `failIfEventsMatch` in the append, from 0'}
+        index: {type: integer, description: 'The index of the failed condition among those of the append (`failIfEventsMatch`), from 0'}
         head: {type: integer, description: The head position at the time of the check}
         position: {type: integer}
         stream: {type: string}
@@ -2126,34 +2126,34 @@ components:
       description: The constraint of a fold that has refused an append. The error's kind is `invalid`.
       required: [name, fold, stream, index]
       properties:
-        name: {type: string, description: 'Empty if the fold''s rule has failed on the event, as for a missing field'}
+        name: {type: string, description: 'The constraint''s name. Empty if the fold''s rule has failed on the event, as for a missing field'}
         fold: {type: string}
         stream: {type: string}
-        index: {type: integer, description: 'The index of the refused event among all events of the append, from 0'}
-        type: {type: string, enum: [conserved, unique], description: 'Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero'}
+        index: {type: integer, description: 'The index of the refused event among all events of the append, from 0. Conserved and unique constraints look at whole appends, so for them it is the stream''s last event'}
+        type: {type: string, enum: [conserved, unique], description: 'Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero. It is not set if the expression of such a constraint has failed'}
         holder: {type: string, description: 'The stream that has the unique value, if the caller may read it'}
-        difference: {type: string, description: 'The sum of the append''s changes to a conserved quantity, as a decimal, if the caller may read their streams'}
-        currency: {type: string, description: 'The currency of `difference`, if the quantity has several'}
+        difference: {type: string, description: 'The sum of the append''s changes to a conserved quantity, as a decimal such as -12.5, if the caller may read all of their streams'}
+        currency: {type: string, description: 'The currency of the difference, if the quantity has several'}
     FeedPage:
       type: object
       required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]
       properties:
-        start: {type: string, enum: [new, other-history, other-version, expired], description: Why the feed starts from the beginning with this page. Discard the rows that you have}
+        start: {type: string, enum: [new, other-history, other-version, expired], description: 'Why the feed starts from the beginning with this page. If it is set, discard the rows that you have'}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: '`_key`, the view''s columns, `_position` and `_partial`'}
-        rows: {type: array, items: {type: array, items: {}}, description: 'New or changed rows, with values encoded as in a SQL result'}
-        removed: {type: array, items: {type: string}, description: Keys that have no row}
+        rows: {type: array, items: {type: array, items: {}}, description: 'New or changed rows, with values as in a SQL result'}
+        removed: {type: array, items: {type: string}, description: Keys that have no row. You may never have had one}
         checkpoint: {type: string}
-        caught_up: {type: boolean, description: 'After you apply this page, your rows match the view at `position`'}
-        pending: {type: integer, description: The number of changes after this page}
-        position: {type: integer}
-        version: {type: integer}
+        caught_up: {type: boolean, description: 'After you apply this page, your rows match the view at the page''s position'}
+        pending: {type: integer, description: The number of changes after this page. A row may count several times}
+        position: {type: integer, description: The view's position when the page was read}
+        version: {type: integer, description: The version of its definition}
         total: {type: integer, description: The number of rows in the view}
         failed: {type: integer, description: Rows that are missing because they have failed}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
-        rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
+        rounded: {type: boolean, description: Some rows have lost digits}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
     FoldCheck:
       type: object
@@ -2202,24 +2202,24 @@ components:
       required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume, hidden]
       properties:
         group: {$ref: "#/components/schemas/Group"}
-        passed: {type: integer, description: 'Every event up to this position is done, parked, or waiting for a parked event'}
-        head: {type: integer}
-        lag: {type: integer, description: The number of events that are not done yet}
-        lag_exact: {type: boolean, description: 'If false, `lag` is an estimate'}
-        lag_seconds: {type: number, description: The age of the oldest event that is not done yet}
-        in_flight: {type: integer}
-        retrying: {type: integer}
+        passed: {type: integer, description: 'Every matching event up to this position is done, parked, or waiting for a parked event'}
+        head: {type: integer, description: The store's head position at that time}
+        lag: {type: integer, description: The number of matching events that are not done yet}
+        lag_exact: {type: boolean, description: 'If false, the lag is an estimate'}
+        lag_seconds: {type: number, description: The age of the oldest matching event that is not done yet}
+        in_flight: {type: integer, description: The number of events that are delivered and not settled}
+        retrying: {type: integer, description: The number of events that are waiting for another attempt}
         parked: {type: integer}
         waiting_streams: {type: integer, description: The number of streams that are waiting for a parked event}
         consumers: {type: integer, description: An HTTP worker is counted while it is waiting for deliveries or holds any}
-        delivered_per_second: {type: number}
-        settled_per_second: {type: number}
+        delivered_per_second: {type: number, description: Deliveries per second over the last minute}
+        settled_per_second: {type: number, description: Answers per second over the last minute}
         may_consume: {type: boolean, description: 'The caller may take deliveries, replay, drop and rewind'}
         hidden: {type: integer, description: 'Events that were deleted, truncated or expired before the group handled them'}
         paused: {type: boolean, description: The group delivers nothing until it is resumed}
-        checkpoint: {type: integer, description: The position after which a new filter applies. It is left out if it equals `passed`}
-        waiting_events: {type: integer, description: The number of events that are waiting for a parked event. They are not part of `lag`}
-        waiting_estimated: {type: boolean, description: '`waiting_events` is from an earlier or incomplete count'}
+        checkpoint: {type: integer, description: 'The position after which a new filter applies. It is set only if the group is further than the position that it has passed, as it is while an earlier event is in flight or being retried'}
+        waiting_events: {type: integer, description: The number of events that are waiting for a parked event. They are not part of the lag}
+        waiting_estimated: {type: boolean, description: That number is from an earlier or incomplete count}
         progress_hidden: {type: boolean, description: 'The caller has `define`, but may neither read nor consume the group''s streams. All positions, counts and rates are then 0, and mean nothing'}
     GroupList:
       type: object
@@ -2254,8 +2254,8 @@ components:
       required: [parked, retrying]
       properties:
         parked: {type: integer, description: The number of parked events in all of the groups}
-        retrying: {type: integer, description: The number of events that wait for a later retry}
-        next_retry: {type: string, format: date-time}
+        retrying: {type: integer, description: The number of events whose next attempt is more than a second away}
+        next_retry: {type: string, format: date-time, description: It is not set if there is none}
     Latency:
       type: object
       description: The successful appends that this node served. Omitted if there were none. The quantiles are estimated from the buckets of `firn_append_seconds`, and are at most 10 seconds.
@@ -2321,16 +2321,16 @@ components:
       required: [id, role, up, address, peer, http, applied, lag, version, disk_free]
       properties:
         id: {type: string}
-        role: {type: string}
+        role: {type: string, description: '`voter`, `learner` or `replica`'}
         up: {type: boolean}
-        address: {type: string}
-        peer: {type: string}
+        address: {type: string, description: For clients}
+        peer: {type: string, description: For nodes}
         http: {type: string}
         applied: {type: integer, description: Index in the Raft log}
         lag: {type: integer, description: The lag in Raft log entries}
-        version: {type: string}
-        disk_free: {type: integer}
-        damage: {type: string}
+        version: {type: string, description: The software version}
+        disk_free: {type: integer, description: In bytes}
+        damage: {type: string, description: Which of its data is corrupt and being repaired}
         moved_from: {type: string, description: 'The peer address that the node has left, until an operator dismisses the move'}
         last_scrub: {type: string, format: date-time, description: When the node last completed a scrub}
         hold_version: {type: integer, description: The node keeps the cluster version from rising above this}
@@ -2467,8 +2467,8 @@ components:
       properties:
         count: {type: integer}
         handled: {type: integer, description: 'Handled, dropped or passed. They are delivered again'}
-        parked: {type: integer, description: They are replayed}
-        retrying: {type: integer, description: They are delivered at once}
+        parked: {type: integer, description: 'They are replayed, and the events that wait for them follow'}
+        retrying: {type: integer, description: 'They are delivered at once, from attempt 1'}
         waiting: {type: integer, description: They are delivered ahead of the parked event that they wait for}
         pending: {type: integer, description: In flight or yet to come. They are delivered only once}
         through: {type: integer, description: The position up to which events were selected}
@@ -2512,9 +2512,9 @@ components:
       type: object
       required: [from, to, redelivered]
       properties:
-        from: {type: integer}
-        to: {type: integer}
-        redelivered: {type: integer}
+        from: {type: integer, description: The position that the group had passed before}
+        to: {type: integer, description: The position that it has passed afterwards}
+        redelivered: {type: integer, description: The number of matching events that are delivered again}
     SQLRequest:
       type: object
       required: [sql]
@@ -2544,7 +2544,7 @@ components:
       required: [kind, message]
       properties:
         kind: {type: string, description: '`failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`, `statement` or `measurement`. The last never fails a query. Later releases may add kinds'}
-        message: {type: string}
+        message: {type: string, description: 'The cause, and what to do'}
     Sample:
       type: object
       required: [before, after]
@@ -2593,18 +2593,18 @@ components:
         position: {type: integer, description: 'The position of the schedule''s last change, or of the last event that it appended'}
         id: {type: string, format: uuid, description: The id of the change that set the schedule. It is the causation id of the scheduled events}
         overdue: {type: boolean, description: 'The due time has passed, so the schedule fires immediately unless schedules are paused'}
-        repeated: {type: boolean, description: An earlier attempt made the change}
+        repeated: {type: boolean, description: 'An earlier attempt made the change, and this describes the schedule that it found'}
         doomed: {type: string, description: 'Why the schedule that was set will be skipped, if that is already certain'}
         warning: {type: string, description: 'What else may be unexpected about the schedule that was set: new times that add or drop a firing, months that it leaves out, or a fold that is certain to refuse its events'}
     ScheduleStatus:
       type: object
-      description: The counts are 0 unless the caller is allowed to see metrics or to append to every stream.
+      description: The counts are 0, and there is no next due time, unless the caller is allowed to see metrics or to append to every stream.
       required: [paused, time, pending, skipped, failed]
       properties:
         paused: {type: boolean}
-        time: {type: string, format: date-time, description: The current time on the node}
-        next_due: {type: string, format: date-time}
-        pending: {type: integer}
+        time: {type: string, format: date-time, description: 'The current time on the node, by which it decides what is due'}
+        next_due: {type: string, format: date-time, description: The earliest due time of a pending schedule}
+        pending: {type: integer, description: The number of keys whose latest schedule is pending}
         skipped: {type: integer}
         failed: {type: integer}
     SetAgain:
@@ -2637,8 +2637,8 @@ components:
         result: {type: string, description: '`ok`, `cancelled`, or the kind of its error'}
         rows: {type: integer}
         user: {type: string, description: Empty in a store without users}
-        client: {type: string, description: The address of the caller's connection}
-        watch: {type: boolean, description: The query was one run of a watch}
+        client: {type: string, description: The address of the caller's connection. Empty if the caller is in the node's process}
+        watch: {type: boolean, description: The query was one run of a watch. The user and the client are those who first watched it}
         statement: {type: string, description: 'With `?` for each literal, and without comments'}
     Snapshot:
       type: object
@@ -2726,7 +2726,7 @@ components:
         paused: {type: boolean}
         consumers: {type: integer}
         may_consume: {type: boolean, description: 'The caller may replay, drop and redeliver'}
-        events: {type: array, items: {$ref: "#/components/schemas/EventStatus"}}
+        events: {type: array, items: {$ref: "#/components/schemas/EventStatus"}, description: By revision}
         more: {type: boolean, description: There may be further unhandled events}
     StreamPage:
       type: object
@@ -2888,8 +2888,8 @@ components:
       required: [name, follows, columns, history, version, position, lag, rows, failed, partial, keyless]
       properties:
         name: {type: string}
-        follows: {type: array, items: {type: string}, description: The prefixes of the streams that it folds}
-        columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
+        follows: {type: array, items: {type: string}, description: 'The prefixes of the streams that it folds, such as `permit-`'}
+        columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: 'The columns of the version that serves queries, or else of the one that is being built'}
         history: {type: boolean, description: Whether the view keeps earlier versions of its rows}
         version: {type: integer, description: 'The definition version that serves queries, or 0 if no version does yet'}
         position: {type: integer, description: The position up to which that version has processed events}
@@ -2902,18 +2902,18 @@ components:
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
-        rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
+        rounded: {type: boolean, description: Some rows have lost digits}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
-        bytes: {type: integer, description: 'The size on this node''s disk, including earlier row versions, indexes and any version that is being built. Omitted if unknown'}
-        retention: {type: string, description: 'How long the view keeps earlier row versions, such as `12h0m0s`. Omitted if there is no limit'}
-        refolding: {type: boolean, description: 'The view is folding rows again after a deletion, erasure or expiry, and its queries wait. Omitted if false'}
+        bytes: {type: integer, description: 'The size on this node''s disk, including earlier row versions, indexes and any version that is being built. It is not set until the node has begun to build the view'}
+        retention: {type: string, description: 'How long the view keeps earlier row versions, such as `12h0m0s`. It is not set if there is no limit'}
+        refolding: {type: boolean, description: 'The view is folding rows again after a deletion, erasure or expiry, and its queries wait'}
     ViewBuild:
       type: object
       description: The version that will serve queries once its position reaches the head position.
       required: [version, position, head]
       properties:
         version: {type: integer}
-        position: {type: integer}
+        position: {type: integer, description: The position up to which it has processed events}
         head: {type: integer}
     ViewCheck:
       type: object
@@ -2921,9 +2921,9 @@ components:
       properties:
         name: {type: string}
         events: {type: integer}
-        complete: {type: boolean, description: All events were folded within the time limit}
+        complete: {type: boolean, description: All events were folded within the limits on time and disk space}
         rows: {type: integer}
-        failed: {type: integer}
+        failed: {type: integer, description: Includes rows that would fail once personal fields are erased}
         failures: {type: array, items: {$ref: "#/components/schemas/ViewFailure"}, description: The first ten}
         largest_key: {type: string, description: The key of the row with the largest state}
         largest_bytes: {type: integer}
@@ -2931,13 +2931,13 @@ components:
         warnings: {type: array, items: {type: string}}
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
-        estimated_bytes: {type: integer, description: The disk space that the view would use on each node. It is extrapolated unless `complete` is true}
+        estimated_bytes: {type: integer, description: The disk space that the view would use on each node. It is extrapolated unless the check is complete}
         notes: {type: array, items: {type: string}, description: Advice that does not point to a likely mistake}
     ViewFailure:
       type: object
       required: [stream, revision, position, type, reason]
       properties:
-        key: {type: string, description: The row's key. Omitted if the key could not be computed}
+        key: {type: string, description: The row's key. It is not set if the key could not be computed}
         stream: {type: string}
         revision: {type: integer}
         position: {type: integer}

@@ -34,12 +34,12 @@ func (d *door) types(t *testing.T, category string) string {
 	return strings.Join(types, " ")
 }
 
-func (d *door) appended(t *testing.T, body string, head ...string) jsonapi.AppendResult {
+func (d *door) appended(t *testing.T, body string, head ...string) firn.Appended {
 	t.Helper()
-	return decoded[jsonapi.AppendResult](t, d.send("POST /v1/append", body, head...))
+	return decoded[firn.Appended](t, d.send("POST /v1/append", body, head...))
 }
 
-func (d *door) repeats(t *testing.T, first jsonapi.AppendResult, body string, head ...string) {
+func (d *door) repeats(t *testing.T, first firn.Appended, body string, head ...string) {
 	t.Helper()
 	first.Repeated = true
 	if again := d.appended(t, body, head...); !reflect.DeepEqual(again, first) {

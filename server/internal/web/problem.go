@@ -29,7 +29,7 @@ func problem(err error, status int) []byte {
 		Type: "https://github.com/firndb/firn/blob/main/docs/errors.md#" + kind, Title: strings.ReplaceAll(kind, "-", " "),
 		Status: status, Detail: err.Error(), Kind: kind, Retry: e.Retry().String(), Final: e.Final,
 		Stream: e.Stream, Positions: e.Positions, IDs: e.IDs,
-		Condition: (*jsonapi.FailedCondition)(e.Condition), Constraint: (*jsonapi.FailedConstraint)(e.Constraint),
+		Condition: e.Condition, Constraint: e.Constraint,
 	}
 	if c := e.Conflict; c != nil {
 		p.Expected, p.Actual, p.Deleted = &jsonapi.Expectation{Expectation: c.Expected}, &jsonapi.Expectation{Expectation: c.Actual}, c.Deleted

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/web/query"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
@@ -113,9 +113,7 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 	}
 	result, err := d.handle(ctx, c)
 	if err == nil && result != nil {
-		e := json.NewEncoder(c.Out)
-		e.SetEscapeHTML(false)
-		err = e.Encode(result)
+		err = jsonapi.WriteLine(c.Out, result)
 	}
 	if err == nil {
 		err = d.send(a, c)

@@ -32,7 +32,7 @@ func ScheduleRow(s *firn.ScheduleInfo, format string) []Field {
 
 // ScheduleResult returns the fields of what setting, moving or cancelling has answered.
 func ScheduleResult(r *firn.ScheduleResult) []Field {
-	fields := Fields(jsonapi.ScheduleResultOf(r))
+	fields := Fields(r)
 	return slices.DeleteFunc(fields, func(f Field) bool {
 		return f.name == "doomed" && r.Doomed == "" || f.name == "warning" && r.Warning == ""
 	})

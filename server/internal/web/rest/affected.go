@@ -43,10 +43,9 @@ func (c *Call) affectedBy(ctx context.Context, change *dependents.UpcasterChange
 	if notes == nil {
 		return nil
 	}
-	list := func(names []string) []string { return append([]string{}, names...) }
 	return &jsonapi.Affected{
-		TagKeys: list(d.TagKeys), Types: list(d.Types), Groups: list(d.Groups), NodesDown: list(d.NodesDown), Notes: notes,
-		Schedules: list(d.Schedules.Keys), ScheduleCount: d.Schedules.Count, SchedulesUnchecked: d.Schedules.Unchecked,
+		TagKeys: d.TagKeys, Types: d.Types, Groups: d.Groups, NodesDown: d.NodesDown, Notes: notes,
+		Schedules: d.Schedules.Keys, ScheduleCount: d.Schedules.Count, SchedulesUnchecked: d.Schedules.Unchecked,
 		Untagged: mapped(d.Untagged, func(f *upcaster.UntaggedForm) jsonapi.UntaggedForm { return jsonapi.UntaggedForm(*f) }),
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -31,7 +30,7 @@ const appendPattern = "POST /v1/append"
 //   - Idempotency-Key
 //
 // OpenAPI: {body: AppendRequest}
-func appendEvents(ctx context.Context, c *Call) (*jsonapi.AppendResult, error) {
+func appendEvents(ctx context.Context, c *Call) (*firn.Appended, error) {
 	all, err := c.parseAppend()
 	if err != nil {
 		return nil, err
@@ -43,7 +42,7 @@ func appendEvents(ctx context.Context, c *Call) (*jsonapi.AppendResult, error) {
 			c.Request.Header.Get("Idempotency-Key"), e.Stream)
 		return nil, &reused
 	}
-	return new(jsonapi.AppendResultOf(&done)), err
+	return &done, err
 }
 
 // store makes an append, with keyed if the request has an Idempotency-Key.

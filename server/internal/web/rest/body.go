@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
@@ -134,6 +136,9 @@ func fieldsOf(t reflect.Type) []bodyField {
 
 func decodeValue(path string, text []byte, into reflect.Value) error {
 	target := into.Addr().Interface()
+	if d, ok := target.(*time.Duration); ok {
+		target = (*jsonapi.Duration)(d)
+	}
 	_, ownJSON := target.(json.Unmarshaler)
 	_, ownText := target.(encoding.TextUnmarshaler)
 	switch {

@@ -12,5 +12,5 @@ import (
 // A type gets a note only if it cannot occur, or if no event has it and a similar one exists.
 func checkTypes(ctx context.Context, c *Call, r *jsonapi.TypesRequest) (*jsonapi.TypesCheck, error) {
 	notes, err := c.Guard.CheckTypes(ctx, wire.CheckTypes(*r))
-	return &jsonapi.TypesCheck{Notes: append([]string{}, notes...)}, err
+	return &jsonapi.TypesCheck{Notes: notes}, err
 }

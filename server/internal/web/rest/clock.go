@@ -11,9 +11,9 @@ import (
 // Read the test clock.
 //
 // Only `firn up --temp --test-clock` has one. Any other server responds with an `unsupported` problem.
-func getClock(ctx context.Context, c *Call) (*jsonapi.Clock, error) {
+func getClock(ctx context.Context, c *Call) (*firn.ClockStatus, error) {
 	status, err := c.Guard.Clock(ctx)
-	return new(jsonapi.ClockOf(status)), err
+	return &status, err
 }
 
 // Move the test clock forward.
@@ -23,7 +23,7 @@ func getClock(ctx context.Context, c *Call) (*jsonapi.Clock, error) {
 // further.
 //
 //   - Idempotency-Key
-func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (*jsonapi.Clock, error) {
+func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (*firn.ClockStatus, error) {
 	by, err := times.ParseAdvance(r.By)
 	if err != nil {
 		return nil, err
@@ -32,5 +32,5 @@ func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (*jso
 	if err != nil && ctx.Err() != nil { // the clock may have moved a part of the way
 		return nil, c.Unknown()
 	}
-	return new(jsonapi.ClockOf(status)), err
+	return &status, err
 }

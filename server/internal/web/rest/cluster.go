@@ -4,38 +4,23 @@ import (
 	"context"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/server/wire"
+	"github.com/firndb/firn/internal/encoding/statusjson"
 )
 
 // Get the cluster status as this node sees it. This works without a leader.
-func getCluster(ctx context.Context, c *Call) (*jsonapi.Cluster, error) {
+func getCluster(ctx context.Context, c *Call) (*statusjson.Cluster, error) {
 	s, err := c.Guard.Status(ctx)
-	return &jsonapi.Cluster{
+	for i := range s.Nodes {
+		s.Nodes[i].LastScrub = s.Nodes[i].LastScrub.UTC()
+	}
+	if b := s.Bucket; b != nil {
+		b.Upload, b.Base, b.Checked, b.LossFound = b.Upload.UTC(), b.Base.UTC(), b.Checked.UTC(), b.LossFound.UTC()
+	}
+	return &statusjson.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
-		Access: s.Access, Warnings: append([]string{}, s.Warnings...), Bucket: bucketOf(s.Bucket), LastBackup: s.LastBackup.UTC(),
-		Tasks: mapped(s.Tasks, func(t *wire.TaskStatus) jsonapi.Task { return jsonapi.Task(*t) }),
-		Nodes: mapped(s.Nodes, func(n *wire.NodeStatus) jsonapi.Node {
-			return jsonapi.Node{
-				ID: n.ID, Role: n.Role, Up: n.Up, Address: n.Address, Peer: n.Peer, HTTP: n.HTTP,
-				Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage, MovedFrom: n.MovedFrom,
-				LastScrub: n.LastScrub.UTC(), HoldVersion: n.HoldVersion,
-			}
-		}),
+		Access: s.Access, Warnings: s.Warnings, Nodes: s.Nodes, Bucket: s.Bucket, LastBackup: s.LastBackup.UTC(), Tasks: s.Tasks,
 	}, err
-}
-
-func bucketOf(b *wire.BucketStatus) *jsonapi.Bucket {
-	if b == nil {
-		return nil
-	}
-	return &jsonapi.Bucket{
-		URL: b.URL, Endpoint: b.Endpoint, Keep: jsonapi.Duration(b.Keep), LagSeconds: b.Lag.Seconds(), Upload: b.Upload.UTC(), Base: b.Base.UTC(),
-		Spans:    mapped(b.Spans, func(s *wire.BucketSpan) jsonapi.BucketSpan { return jsonapi.BucketSpan(*s) }),
-		Stranded: b.Stranded, Trouble: b.Trouble, Advice: b.Advice, Archive: (*jsonapi.Archive)(b.Archive),
-		Checked: b.Checked.UTC(), Unopened: b.Unopened, Loss: b.Loss, LossFound: b.LossFound.UTC(),
-	}
 }
 
 // Get this node's statistics. This works without a leader.
@@ -54,7 +39,6 @@ func whoAmI(ctx context.Context, c *Call) (*jsonapi.Caller, error) {
 	who, err := c.Guard.WhoAmI(ctx)
 	return &jsonapi.Caller{
 		Name: who.Name, Proof: who.Proof, Admin: who.Admin, Until: who.Until,
-		Roles: append([]string{}, who.Roles...), Rights: append([]string{}, who.Rights.Names()...),
-		Allow: append([]firn.Rule{}, who.Rules.Allow...), Deny: append([]firn.Rule{}, who.Rules.Deny...),
+		Roles: who.Roles, Rights: who.Rights.Names(), Allow: who.Rules.Allow, Deny: who.Rules.Deny,
 	}, err
 }

@@ -22,10 +22,6 @@ func (c *Call) class() firn.DefinitionClass {
 	return classes[kind]
 }
 
-func definitionOf(d *firn.Definition) jsonapi.Definition {
-	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source), Numbers: d.Numbers, Applied: d.Applied}
-}
-
 // List the active folds, views, upcasters or schemas.
 func listDefinitions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error) {
 	class, at, consistency := c.class(), c.Point("at", false), c.Consistency()
@@ -33,7 +29,7 @@ func listDefinitions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, err
 		return nil, c.Err
 	}
 	all, err := c.Guard.Definitions(ctx, class, at, consistency)
-	return &jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
+	return &jsonapi.DefinitionList{Definitions: mapped(all, jsonapi.DefinitionOf)}, err
 }
 
 func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
@@ -52,7 +48,7 @@ func listVersions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error)
 
 func versionList(versions []firn.Definition) jsonapi.DefinitionList {
 	_, managed := firn.LastApplied(versions)
-	return jsonapi.DefinitionList{Definitions: mapped(versions, definitionOf), Managed: managed}
+	return jsonapi.DefinitionList{Definitions: mapped(versions, jsonapi.DefinitionOf), Managed: managed}
 }
 
 // Show a definition.
@@ -66,7 +62,7 @@ func getDefinition(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 	}
 	for i := range all {
 		if d := &all[i]; d.Version == version || version == 0 && i == len(all)-1 && len(d.Source) > 0 {
-			return new(definitionOf(d)), nil
+			return new(jsonapi.DefinitionOf(d)), nil
 		}
 	}
 	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has no version %s; add /versions to the path to list its versions", c.class(), c.name(), cmp.Or(c.Text("version"), "in force"))
@@ -79,7 +75,7 @@ func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (*jso
 	if r.Source == "" {
 		return nil, invalid("source is empty; send the definition's text, or use DELETE to delete it")
 	}
-	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force, Weaken: r.Weaken})
+	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, r.DefineOptions)
 }
 
 // Delete a definition. Its version history is kept.
@@ -112,7 +108,7 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 		}
 	}
 	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect, o)
-	done := definitionOf(&d)
+	done := jsonapi.DefinitionOf(&d)
 	if err == nil && change != nil {
 		done.Affected = c.affectedBy(ctx, change)
 	}

@@ -15,16 +15,15 @@ import (
 // cleaned their files. `purged` is false if any node has not.
 //
 //   - Idempotency-Key
-func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (*jsonapi.Erasure, error) {
+func erase(ctx context.Context, c *Call, r *firn.EraseRequest) (*jsonapi.Erasure, error) {
 	// The work has no time limit, but the wait for a majority has.
 	waiting, stop := context.WithTimeout(ctx, c.Timeout())
 	defer stop()
 	if _, _, err := c.Guard.Head(waiting, firn.Consistency{}); err != nil {
 		return nil, err
 	}
-	r := firn.EraseRequest(*body)
 	r.ID = cmp.Or(r.ID, c.changeID())
-	e, err := c.Guard.Erase(ctx, r, func(_, _ uint64) {})
+	e, err := c.Guard.Erase(ctx, *r, func(_, _ uint64) {})
 	if err != nil && ctx.Err() != nil && !r.DryRun {
 		return nil, c.Unknown()
 	}
@@ -39,7 +38,7 @@ func listErasures(ctx context.Context, c *Call) (*jsonapi.ErasurePage, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	page, begun := jsonapi.ErasurePage{Erasures: []jsonapi.Erasure{}, Next: start}, start.IsZero()
+	page, begun := jsonapi.ErasurePage{Next: start}, start.IsZero()
 	for e, err := range c.Guard.Erasures(ctx, consistency) {
 		if err != nil {
 			return nil, err

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
@@ -31,13 +30,11 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 			Query: jsonapi.Query(g.Match),
 			DeliverySettings: jsonapi.DeliverySettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
-				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax), Erasures: erasures,
+				Lease: g.Lease, RetryMin: g.RetryMin, RetryMax: g.RetryMax, Erasures: erasures,
 				BypassTypes: bypassTypes,
 			},
 		},
-		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
-		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden, Checkpoint: i.Checkpoint,
-		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g), Paused: g.Paused,
+		GroupInfo: *i, MayConsume: c.Guard.MayConsume(ctx, g), Hidden: i.Hidden, Paused: g.Paused, Checkpoint: i.Checkpoint,
 		WaitingEvents: i.WaitingEvents, WaitingEstimated: i.WaitingEstimated,
 	}
 }
@@ -59,15 +56,15 @@ func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 		return invalid("on_park is %.40q; it must be stop or continue", s.OnPark)
 	}
 	g.MaxAttempts, g.InFlight = cmp.Or(s.MaxAttempts, g.MaxAttempts), cmp.Or(s.InFlightMax, g.InFlight)
-	g.Lease = cmp.Or(time.Duration(s.Lease), g.Lease)
-	g.RetryMin, g.RetryMax = cmp.Or(time.Duration(s.RetryMin), g.RetryMin), cmp.Or(time.Duration(s.RetryMax), g.RetryMax)
+	g.Lease = cmp.Or(s.Lease, g.Lease)
+	g.RetryMin, g.RetryMax = cmp.Or(s.RetryMin, g.RetryMin), cmp.Or(s.RetryMax, g.RetryMax)
 	return nil
 }
 
 // List the consumer groups with their progress.
 func listGroups(ctx context.Context, c *Call) (*jsonapi.GroupList, error) {
 	groups, err := c.Guard.Groups(ctx)
-	all := jsonapi.GroupList{Groups: []jsonapi.GroupInfo{}}
+	var all jsonapi.GroupList
 	for i := range groups {
 		info, progressHidden, err := c.Guard.ListedGroupInfo(ctx, &groups[i])
 		if errors.Is(err, firn.ErrNotFound) { // it was deleted just now
@@ -173,13 +170,13 @@ func resumeGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
 }
 
 // Rewind a group, so that it continues after a point in time.
-func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*jsonapi.Rewound, error) {
+func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*firn.Rewound, error) {
 	to, err := times.ParsePoint("to", r.To, false, c.Guard.Now())
 	if err != nil {
 		return nil, err
 	}
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
-	return new(jsonapi.Rewound(done)), err
+	return &done, err
 }
 
 // Wait until a group has passed a position, for at most `timeout`.
@@ -204,11 +201,11 @@ func waitForGroup(ctx context.Context, c *Call) (*jsonapi.Waited, error) {
 // After `wait`, a final `timeout` problem says what is outstanding.
 //
 //   - group {type: array, items: {type: string}, required: true}: Up to 256 groups
-func waitUntilIdle(ctx context.Context, c *Call) (*jsonapi.Idle, error) {
+func waitUntilIdle(ctx context.Context, c *Call) (*firn.Idle, error) {
 	groups := c.List("group")
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	left, err := c.Guard.WaitUntilIdle(ctx, groups, c.Wait())
-	return new(jsonapi.Idle(left)), err
+	return &left, err
 }

@@ -2,7 +2,6 @@ package rest
 
 import (
 	"bytes"
-	"encoding/json"
 	"time"
 
 	"github.com/firndb/firn"
@@ -10,7 +9,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
-// mapped converts a list. The result is never nil, which JSON would show as null.
+// mapped converts a list.
 func mapped[From, To any](all []From, convert func(*From) To) []To {
 	out := make([]To, len(all))
 	for i := range all {
@@ -73,9 +72,7 @@ func (l *list) end(members map[string]any) error {
 
 func (l *list) closeObject(members any) error {
 	brace := l.out.Len()
-	e := json.NewEncoder(l.out)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(members); err != nil {
+	if err := jsonapi.WriteLine(l.out, members); err != nil {
 		return err
 	}
 	l.out.Bytes()[brace] = ','

@@ -17,7 +17,7 @@ func listParked(ctx context.Context, c *Call) (*jsonapi.ParkedPage, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	page := jsonapi.ParkedPage{Parked: []jsonapi.ParkedEvent{}, Next: start}
+	page := jsonapi.ParkedPage{Next: start}
 	for e, err := range c.Guard.ParkedAfter(ctx, c.name(), start) {
 		if err != nil {
 			return nil, err
@@ -28,7 +28,7 @@ func listParked(ctx context.Context, c *Call) (*jsonapi.ParkedPage, error) {
 		if page.More = len(page.Parked) == limit; page.More {
 			break
 		}
-		page.Parked, page.Next = append(page.Parked, jsonapi.ParkedEvent(e)), e.Position
+		page.Parked, page.Next = append(page.Parked, e), e.Position
 	}
 	return &page, nil
 }

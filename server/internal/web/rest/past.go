@@ -28,15 +28,15 @@ func operationOf(o *firn.PatchOperation) jsonapi.PatchOperation {
 	return jsonapi.PatchOperation{Op: o.Op, Path: o.Path, Value: o.Is, Was: o.Was}
 }
 
-func eventInfoOf(e *firn.EventInfo) *jsonapi.EventInfo {
+func eventInfoOf(e *firn.EventInfo) *firn.EventInfo {
 	if e == nil {
 		return nil
 	}
-	info := &jsonapi.EventInfo{Revision: e.Revision, Position: e.Position, Time: e.Time, ID: e.ID, Type: e.Type, ClaimedActor: e.ClaimedActor}
-	if e.Actor != e.ClaimedActor { // else nobody was authenticated
-		info.Actor = e.Actor
+	info := *e
+	if e.Actor == e.ClaimedActor { // nobody was authenticated
+		info.Actor = ""
 	}
-	return info
+	return &info
 }
 
 // Get a stream's state, now or at a point in time.

@@ -18,7 +18,7 @@ import (
 //   - Idempotency-Key
 //
 // OpenAPI: {body: SetScheduleRequest}
-func setSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+func setSchedule(ctx context.Context, c *Call) (*firn.ScheduleResult, error) {
 	return c.changeSchedule(ctx, firn.ScheduleSet)
 }
 
@@ -27,7 +27,7 @@ func setSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) 
 //   - Idempotency-Key
 //
 // OpenAPI: {body: MoveScheduleRequest}
-func moveSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+func moveSchedule(ctx context.Context, c *Call) (*firn.ScheduleResult, error) {
 	return c.changeSchedule(ctx, firn.ScheduleMove)
 }
 
@@ -36,11 +36,11 @@ func moveSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error)
 //   - Idempotency-Key
 //
 // OpenAPI: {body: CancelScheduleRequest}
-func cancelSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+func cancelSchedule(ctx context.Context, c *Call) (*firn.ScheduleResult, error) {
 	return c.changeSchedule(ctx, firn.ScheduleCancel)
 }
 
-func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (*jsonapi.ScheduleResult, error) {
+func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (*firn.ScheduleResult, error) {
 	members, err := c.members()
 	if err != nil {
 		return nil, err
@@ -70,19 +70,19 @@ func (c *Call) identify(op *firn.ScheduleOp) error {
 	return nil
 }
 
-func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (*jsonapi.ScheduleResult, error) {
+func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (*firn.ScheduleResult, error) {
 	return firstScheduleResult(c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op}))
 }
 
-func firstScheduleResult(done firn.Appended, err error) (*jsonapi.ScheduleResult, error) {
+func firstScheduleResult(done firn.Appended, err error) (*firn.ScheduleResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	return new(jsonapi.ScheduleResultOf(&done.Schedules[0])), nil
+	return &done.Schedules[0], nil
 }
 
 // Retry a failed or skipped schedule. By default it is due immediately.
-func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (*jsonapi.ScheduleResult, error) {
+func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (*firn.ScheduleResult, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
 	if err := times.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err

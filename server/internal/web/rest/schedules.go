@@ -27,7 +27,7 @@ func listSchedules(ctx context.Context, c *Call) (*jsonapi.SchedulePage, error) 
 		return nil, err
 	}
 	q.Limit = uint64(limit) + 1
-	page, bytes := jsonapi.SchedulePage{Schedules: []jsonapi.Schedule{}}, 0
+	page, bytes := jsonapi.SchedulePage{}, 0
 	last := q.After
 	for info, err := range c.Guard.Schedules(ctx, q) {
 		if err != nil {
@@ -80,7 +80,7 @@ func getSchedule(ctx context.Context, c *Call) (*jsonapi.Schedule, error) {
 }
 
 // Get the number of schedules, and whether they are paused.
-func getScheduleStatus(ctx context.Context, c *Call) (*jsonapi.ScheduleStatus, error) {
+func getScheduleStatus(ctx context.Context, c *Call) (*firn.ScheduleStatus, error) {
 	status, err := c.Guard.ScheduleStatus(ctx)
-	return new(jsonapi.ScheduleStatus(status)), err
+	return &status, err
 }

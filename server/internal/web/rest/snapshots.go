@@ -13,7 +13,7 @@ func listSnapshots(ctx context.Context, c *Call) (*jsonapi.SnapshotList, error) 
 		return nil, c.Err
 	}
 	// There are no pages, because a stream keeps a limited number.
-	list := jsonapi.SnapshotList{Snapshots: []jsonapi.Snapshot{}}
+	var list jsonapi.SnapshotList
 	for s, err := range c.Guard.Snapshots(ctx, stream) {
 		if err != nil {
 			return nil, err

@@ -39,9 +39,9 @@ func querySQL(ctx context.Context, c *Call) (*jsonapi.SQLResult, error) {
 // Requires the `operate` permission.
 //
 //   - node: The id of the node whose queries to list. The default is the node that receives the request
-func listSlowQueries(ctx context.Context, c *Call) (*jsonapi.SlowQueries, error) {
+func listSlowQueries(ctx context.Context, c *Call) (*firn.SlowQueries, error) {
 	all, err := c.Guard.SlowQueries(ctx)
-	return new(jsonapi.SlowQueriesOf(&all)), err
+	return &all, err
 }
 
 // SQLInBody returns the query of a POST.

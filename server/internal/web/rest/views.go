@@ -2,7 +2,6 @@ package rest
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
@@ -16,7 +15,7 @@ func listViews(ctx context.Context, c *Call) (*jsonapi.ViewList, error) {
 		return nil, c.Err
 	}
 	all, err := c.Guard.Views(ctx, consistency)
-	return &jsonapi.ViewList{Views: mapped(all, jsonapi.ViewOf)}, err
+	return &jsonapi.ViewList{Views: all}, err
 }
 
 // List the events that caused a view's rows to fail, by position.
@@ -31,7 +30,7 @@ func listViewFailures(ctx context.Context, c *Call) (*jsonapi.ViewFailurePage, e
 		return nil, c.Err
 	}
 	all, err := c.Guard.ViewFailures(ctx, q)
-	page := jsonapi.ViewFailurePage{Failures: jsonapi.ViewFailuresOf(all)}
+	page := jsonapi.ViewFailurePage{Failures: all}
 	if len(all) >= limit {
 		page.Next = all[len(all)-1].Position
 	}
@@ -45,7 +44,7 @@ func listViewFailures(ctx context.Context, c *Call) (*jsonapi.ViewFailurePage, e
 //   - limit {type: integer, minimum: 1, maximum: 4096}: The maximum number of rows and removed keys. The default is
 //     4096. A page also ends at about 1 MiB
 //   - wait: How long to wait if there are no changes yet. The default is `20s`, and the node waits at most one minute
-func readViewFeed(ctx context.Context, c *Call) (*jsonapi.FeedPage, error) {
+func readViewFeed(ctx context.Context, c *Call) (*wire.FeedPage, error) {
 	q := wire.ViewFeed{
 		View: c.name(), Checkpoint: c.Text("checkpoint"), Limit: uint64(c.limit(wire.FeedRowsMax)),
 		Wait: c.Wait(), Consistency: c.Consistency(),
@@ -53,19 +52,7 @@ func readViewFeed(ctx context.Context, c *Call) (*jsonapi.FeedPage, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	p, err := c.Guard.ViewFeed(ctx, q)
-	page := jsonapi.FeedPage{
-		Start: string(p.Start), Columns: make([]jsonapi.Column, len(p.Columns)), Rows: make([]json.RawMessage, len(p.Rows)), Removed: append([]string{}, p.Removed...),
-		Checkpoint: p.Checkpoint, CaughtUp: p.CaughtUp, Pending: p.Pending, Position: p.Position, Version: p.Version, Total: p.Total, Failed: p.Failed,
-		Partial: p.Partial, Keyless: p.Keyless, FirstKeyless: p.FirstKeyless, Outdated: p.Outdated, Rounded: p.Rounded,
-		FirstTruncated: p.FirstTruncated,
-	}
-	for i, column := range p.Columns {
-		page.Columns[i] = jsonapi.ColumnOf(column)
-	}
-	for i, row := range p.Rows {
-		page.Rows[i] = jsonapi.SQLRow(row)
-	}
+	page, err := c.Guard.ViewFeed(ctx, q)
 	return &page, err
 }
 
@@ -74,13 +61,13 @@ func readViewFeed(ctx context.Context, c *Call) (*jsonapi.FeedPage, error) {
 //   - Idempotency-Key
 func rebuildView(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 	d, err := c.Guard.RebuildView(ctx, c.changeID(), c.name())
-	return new(definitionOf(&d)), err
+	return new(jsonapi.DefinitionOf(&d)), err
 }
 
 // Dry-run a view on the stored events for a few seconds.
-func checkView(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.ViewCheck, error) {
+func checkView(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*firn.ViewCheck, error) {
 	check, err := c.Guard.CheckView(ctx, []byte(r.Source))
-	return new(jsonapi.ViewCheckOf(&check)), err
+	return &check, err
 }
 
 // Generate a view definition from a sample of a category, without changing anything.
