@@ -141,7 +141,7 @@ func (p *scenarioPlayer) playStep(text string) error {
 	case err != nil:
 		result, want = json.RawMessage(jsonapi.Error(err)), jsonObject{"error": step.Error}
 	}
-	encoded, err := json.Marshal(result)
+	encoded, err := jsonapi.Marshal(result)
 	if err != nil {
 		return err
 	}

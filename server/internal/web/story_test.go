@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/getkin/kin-openapi/openapi3"
 
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
@@ -33,7 +34,7 @@ func (d *door) send(request, body string, head ...string) answer {
 // decoded returns the body of an answer with the status 200.
 func decoded[T any](t *testing.T, a answer) (body T) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(a.body), &body); err != nil || a.status != 200 {
+	if err := jsonapi.Unmarshal([]byte(a.body), &body); err != nil || a.status != 200 {
 		t.Fatalf("%d %.300s: %v", a.status, a.body, err)
 	}
 	return body
