@@ -148,14 +148,7 @@ func (*Appended) Kind() Kind { return KindAppended }
 
 func (m *Appended) fields(c *codec) {
 	outer := c.begin(length(4, m.Hidden, len(m.Schedules) > 0, m.LastUnchecked != ""))
-	list(c, &m.Writes, writesMax, func(w *WrittenAt) {
-		outer := c.begin(4)
-		c.revision(&w.FirstRevision)
-		c.revision(&w.LastRevision)
-		c.position(&w.FirstPosition)
-		c.position(&w.LastPosition)
-		c.end(outer)
-	})
+	list(c, &m.Writes, writesMax, c.writtenAt)
 	c.position(&m.Position)
 	c.time(&m.Time)
 	c.bool(&m.Repeated)
@@ -164,6 +157,20 @@ func (m *Appended) fields(c *codec) {
 		list(c, &m.Schedules, firn.ScheduleOpsMax, func(r *firn.ScheduleResult) { c.tagged(r) })
 		c.string(&m.LastUnchecked)
 	}
+	c.end(outer)
+}
+
+func (c *codec) writtenAt(w *WrittenAt) {
+	if !c.reading { // in one step, because every append pays for it
+		out := appendUint(appendUint(appendArray(c.out, 4), uint64(w.FirstRevision)), uint64(w.LastRevision))
+		c.left, c.out = c.left-1, appendUint(appendUint(out, uint64(w.FirstPosition)), uint64(w.LastPosition))
+		return
+	}
+	outer := c.begin(4)
+	c.revision(&w.FirstRevision)
+	c.revision(&w.LastRevision)
+	c.position(&w.FirstPosition)
+	c.position(&w.LastPosition)
 	c.end(outer)
 }
 

@@ -12,7 +12,8 @@ import (
 // codec goes through the fields of a message in order, and either writes them or
 // reads them. So the two directions cannot differ.
 //
-// A field beyond the end of its array is neither written nor read, and so stays zero.
+// A field beyond the end of its array is neither written nor read, and so stays zero. The most frequent
+// messages test left only to save those calls.
 //
 // Several goroutines may write the same message: a field is only set if reading
 // is true.
@@ -68,7 +69,7 @@ func (c *codec) message(m Message) {
 	if own, ok := m.(handWritten); ok {
 		own.fields(c)
 	} else {
-		c.tagged(m)
+		c.taggedMessage(m)
 	}
 }
 
@@ -106,11 +107,12 @@ func (c *codec) end(outer int) {
 // length returns how many fields to write: the required ones, and the optional ones up to the last
 // that is set.
 func length(required int, isSet ...bool) int {
-	n := len(isSet)
-	for n > 0 && !isSet[n-1] {
-		n--
+	for n := len(isSet); n > 0; n-- {
+		if isSet[n-1] {
+			return required + n
+		}
 	}
-	return required + n
+	return required
 }
 
 // fail refuses the message that is being read. The words follow "malformed at
@@ -135,8 +137,10 @@ func list[T any](c *codec, items *[]T, limit int, fields func(*T)) {
 		}
 	} else if c.left > limit {
 		c.in.fail(overLimit)
+	} else if c.left > 0 && cap(*items) == 0 {
+		// Beyond a few items, the list grows with what was read, not to the number that is announced.
+		*items = make([]T, 0, min(c.left, 16))
 	}
-	// The list grows with what was read, not to the number that is announced.
 	for c.left > 0 && c.in.failed == "" {
 		var item T
 		*items = append(*items, item)

@@ -132,6 +132,9 @@ func (r *reader) unsigned(code byte) uint64 {
 }
 
 func (r *reader) uint() uint64 {
+	if c := r.code(); isUnsigned(c) {
+		return r.unsigned(c)
+	}
 	v, negative := r.integer()
 	if negative {
 		r.fail("integers: one is negative")

@@ -68,9 +68,11 @@ func (c *codec) delivery(d *Delivery) {
 		c.string(&f.Message)
 		c.end(outer)
 	})
-	c.string(&d.StoredType)
-	c.strings(&d.TypesBetween, typesBetweenMax)
-	c.bool(&d.LastAttempt)
+	if c.left > 0 {
+		c.string(&d.StoredType)
+		c.strings(&d.TypesBetween, typesBetweenMax)
+		c.bool(&d.LastAttempt)
+	}
 	c.end(outer)
 }
 

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"math"
 	"reflect"
+	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"github.com/firndb/firn"
 )
@@ -32,7 +34,8 @@ func init() {
 }
 
 func codeByHand[T any](code func(*codec, *T)) {
-	byHand[reflect.TypeFor[T]()] = func(c *codec, v reflect.Value) { code(c, v.Addr().Interface().(*T)) }
+	// The key ensures that v is a T. Going through an interface would double the cost of a field.
+	byHand[reflect.TypeFor[T]()] = func(c *codec, v reflect.Value) { code(c, (*T)(unsafe.Pointer(v.UnsafeAddr()))) }
 }
 
 // tagged writes or reads the struct that p points to, as its [Layout] says.
@@ -41,20 +44,32 @@ func (c *codec) tagged(p any) {
 	c.fields(LayoutOf(v.Type()).Fields, v)
 }
 
+// bodies has the layout that each kind has last used. It saves the search in [LayoutOf].
+var bodies [256]atomic.Pointer[Layout]
+
+func (c *codec) taggedMessage(m Message) {
+	v, last := reflect.ValueOf(m).Elem(), &bodies[m.Kind()]
+	l := last.Load()
+	if l == nil || l.Type != v.Type() {
+		l = LayoutOf(v.Type())
+		last.Store(l)
+	}
+	c.fields(l.Fields, v)
+}
+
 // fields is an array of fields of the struct v.
 func (c *codec) fields(fields []Layout, v reflect.Value) {
 	fields = c.known(fields)
-	n := len(fields)
-	for i := n - 1; !c.reading && i >= 0 && c.isZero(&fields[i], fields[i].in(v)); i-- {
-		if fields[i].Optional {
-			n = i
-		}
+	if !c.reading {
+		fields = c.needed(fields, v)
 	}
-	outer := c.begin(n)
+	outer := c.begin(len(fields))
 	for i := range fields {
 		l := &fields[i]
-		field := l.in(v)
-		if c.value(l, field); l.required && c.reading && field.IsZero() {
+		if c.left > 0 {
+			c.value(l, l.in(v))
+		}
+		if l.required && c.reading && l.in(v).IsZero() {
 			c.fail("field " + l.Name + ": it needs a value")
 		}
 	}
@@ -65,6 +80,20 @@ func (c *codec) fields(fields []Layout, v reflect.Value) {
 func (c *codec) known(fields []Layout) []Layout {
 	for len(fields) > 0 && fields[len(fields)-1].Since > c.version {
 		fields = fields[:len(fields)-1]
+	}
+	return fields
+}
+
+// needed returns the fields up to the first optional one from which all are zero.
+func (c *codec) needed(fields []Layout, v reflect.Value) []Layout {
+	for i := len(fields) - 1; i >= 0; i-- {
+		if !fields[i].Optional {
+			continue
+		}
+		if !c.areZero(fields[i:], v) {
+			break
+		}
+		fields = fields[:i]
 	}
 	return fields
 }
@@ -83,23 +112,25 @@ func (l *Layout) in(v reflect.Value) reflect.Value {
 	return v
 }
 
-// isZero reports whether a reader gets the same if the value is left out.
-func (c *codec) isZero(l *Layout, v reflect.Value) bool {
-	switch {
-	case l.Fields != nil:
-		fields := c.known(l.Fields)
-		for i := range fields {
-			if !c.isZero(&fields[i], fields[i].in(v)) {
-				return false
-			}
+// areZero reports whether a reader gets the same if these fields of the struct v are left out.
+func (c *codec) areZero(fields []Layout, v reflect.Value) bool {
+	for i := range fields {
+		l, isZero := &fields[i], false
+		switch field := l.in(v); {
+		case l.Fields != nil:
+			isZero = c.areZero(c.known(l.Fields), field)
+		case field.Kind() == reflect.Slice && !l.Nilable:
+			isZero = field.Len() == 0
+		case l.Type == reflect.TypeFor[time.Time](): // a zero time can have a location
+			isZero = field.IsZero() || field.Addr().Interface().(*time.Time).IsZero()
+		default:
+			isZero = field.IsZero()
 		}
-		return true
-	case l.Type == reflect.TypeFor[time.Time]():
-		return v.Addr().Interface().(*time.Time).IsZero()
-	case v.Kind() == reflect.Slice && !l.Nilable:
-		return v.Len() == 0
+		if !isZero {
+			return false
+		}
 	}
-	return v.IsZero()
+	return true
 }
 
 func (c *codec) value(l *Layout, v reflect.Value) {
@@ -138,7 +169,7 @@ func (c *codec) value(l *Layout, v reflect.Value) {
 		}
 		c.value(l.Elem, v.Elem())
 	case reflect.Slice:
-		if c.left > 0 && !(l.Nilable && c.isNil(v.IsNil())) {
+		if !l.Nilable || !c.isNil(v.IsNil()) {
 			c.slice(l, v)
 		}
 	}

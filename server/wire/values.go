@@ -22,7 +22,15 @@ func (c *codec) id(id *firn.ID) {
 }
 
 // time is µs since 1970, or nil for the zero time.
-func (c *codec) time(t *time.Time) { scalar(c, t, (*reader).time, appendTime) }
+func (c *codec) time(t *time.Time) {
+	switch {
+	case !c.next():
+	case c.reading:
+		*t = c.in.time()
+	default:
+		c.out = appendTime(c.out, *t)
+	}
+}
 
 func appendTime(dst []byte, t time.Time) []byte {
 	if t.IsZero() {
