@@ -162,11 +162,11 @@ type GroupInfo struct {
 	InFlight  uint64        `json:"in_flight"`   // The number of events that are delivered and not settled
 	Retrying  uint64        `json:"retrying"`    // The number of events that are waiting for another attempt
 	Parked    uint64        `json:"parked"`
-	Waiting   uint64        `json:"waiting_streams"`        // The number of streams that are waiting for a parked event
-	Consumers uint32        `json:"consumers"`              // An HTTP worker is counted while it is waiting for deliveries or holds any
-	Delivered float64       `json:"delivered_per_second"`   // Deliveries per second over the last minute
-	Settled   float64       `json:"settled_per_second"`     // Answers per second over the last minute
-	Hidden    uint64        `json:"hidden" wire:"optional"` // Events that were deleted, truncated or expired before the group handled them
+	Waiting   uint64        `json:"waiting_streams"`                  // The number of streams that are waiting for a parked event
+	Consumers uint32        `json:"consumers"`                        // An HTTP worker is counted while it is waiting for deliveries or holds any
+	Delivered float64       `json:"delivered_per_second" wire:"rate"` // Deliveries per second over the last minute
+	Settled   float64       `json:"settled_per_second" wire:"rate"`   // Answers per second over the last minute
+	Hidden    uint64        `json:"hidden" wire:"optional"`           // Events that were deleted, truncated or expired before the group handled them
 
 	// The position after which a new filter applies. It is set only if the group is further than the position that it has
 	// passed, as it is while an earlier event is in flight or being retried

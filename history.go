@@ -52,7 +52,7 @@ type StreamState struct {
 	Rounded bool `wire:"optional"`
 
 	// Warnings say why the state of a query with Occurred may differ from what was true then.
-	Warnings []string `wire:"-,optional,max=16"`
+	Warnings []string `wire:"-,optional,max=stateWarningsMax"`
 }
 
 // DiffQuery asks what changed between two points in a stream's past. Either

@@ -147,7 +147,7 @@ func (c *conn) send(ctx context.Context, k wire.Kind, id uint64, body []byte) er
 func (c *conn) notify(id uint64, m wire.Message) {
 	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
 	defer cancel()
-	c.out.Send(ctx, c.welcome.Version.FrameOf(id, m))
+	_ = c.out.Send(ctx, c.welcome.Version.FrameOf(id, m))
 }
 
 // abandon cancels a call whose answer is no longer needed.

@@ -52,7 +52,9 @@ func (*Append) Kind() Kind { return KindAppend }
 func (m *Append) fields(c *codec) {
 	outer := c.begin(length(1, m.Command != nil))
 	c.writes(&m.Writes)
-	orNil(c, &m.Command, c.command)
+	if c.left > 0 {
+		orNil(c, &m.Command, c.command)
+	}
 	c.end(outer)
 }
 
@@ -71,6 +73,10 @@ func (c *codec) writesIn(writes *[]Write, room *appendRoom, scheduled bool) {
 		c.expectation(&w.Expect)
 		list(c, &w.Records, room.records, c.bin)
 		room.writes, room.records = room.writes-1, room.records-len(w.Records)
+		if c.left == 0 {
+			c.end(outer)
+			return
+		}
 		orNil(c, &w.Condition, func(v *firn.Condition) { c.condition(v, &room.names) })
 		orNil(c, &w.Schedule, func(op *ScheduleOp) {
 			if c.reading && (scheduled || w.Stream != "" || w.Expect != firn.Any || len(w.Records) > 0 || w.Condition != nil) {

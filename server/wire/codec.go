@@ -3,6 +3,7 @@ package wire
 import (
 	"math"
 	"sync"
+	"unsafe"
 
 	"github.com/vmihailenco/msgpack/v5/msgpcode"
 
@@ -56,7 +57,7 @@ func (v Version) parseInto(m Message, body []byte) error {
 	if failed != "" {
 		return firn.Errorf(firn.ErrInvalid, "the body of a %v frame (%d bytes) is malformed at its %s", m.Kind(), len(body), failed)
 	}
-	if skipped && m.Kind().isRequest() {
+	if skipped && isStrict(m) {
 		return firn.Errorf(firn.ErrUnsupported, "the %v request has a field that the node does not know, so nothing was done; upgrade the node to the client's release", m.Kind())
 	}
 	return nil
@@ -126,24 +127,28 @@ func (c *codec) fail(where string) {
 // anyNumber is the limit of lists that are limited by the size of a frame alone.
 const anyNumber = math.MaxInt
 
-const overLimit = "counts: one is over its limit"
+// admit reports whether the items of the list that is being read may be allocated.
+func (c *codec) admit(limit int, itemBytes uintptr) bool {
+	if c.left > limit || !c.in.reserve(c.left, itemBytes) {
+		c.in.fail("counts: one is over its limit")
+		c.left = 0
+	}
+	return c.left > 0
+}
 
 // list is an array of values of one type. A longer one than limit is refused.
 func list[T any](c *codec, items *[]T, limit int, fields func(*T)) {
+	var zero T
 	outer := c.begin(len(*items))
 	if !c.reading {
 		for i := range c.left {
 			fields(&(*items)[i])
 		}
-	} else if c.left > limit {
-		c.in.fail(overLimit)
-	} else if c.left > 0 && cap(*items) == 0 {
-		// Beyond a few items, the list grows with what was read, not to the number that is announced.
-		*items = make([]T, 0, min(c.left, 16))
+	} else if c.admit(limit, unsafe.Sizeof(zero)) && cap(*items) == 0 {
+		*items = make([]T, 0, c.left)
 	}
 	for c.left > 0 && c.in.failed == "" {
-		var item T
-		*items = append(*items, item)
+		*items = append(*items, zero)
 		fields(&(*items)[len(*items)-1])
 	}
 	c.left = outer

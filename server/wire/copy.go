@@ -29,6 +29,4 @@ type CopyStep struct {
 	Metadata []byte
 }
 
-const copyStepsMax = 8
-
 func (*Copy) Kind() Kind { return KindCopy }

@@ -21,7 +21,7 @@ type ShownFault struct {
 type Renamed struct {
 	Position     firn.Position
 	StoredType   string
-	TypesBetween []string `wire:"optional,max=32768"`
+	TypesBetween []string `wire:"optional,max=typesBetweenMax"`
 }
 
 // typesBetweenMax is far more than the steps that an event goes through.

@@ -76,6 +76,7 @@ func TestFurtherFields(t *testing.T) {
 		for body := range edits(generic(t, wire.AppendBody(nil, s.message)), func(a []any) []any { return append(a, unknownField) }) {
 			m, err := parseGeneric(t, k, body)
 			switch {
+			case s.name == "hello": // of a later version; see TestLaterHello
 			case errors.Is(err, firn.ErrInvalid): // in a list, or in the place of a field that was left out
 			case isRequest(k) && errors.Is(err, firn.ErrUnsupported), !isRequest(k) && reflect.DeepEqual(m, s.message):
 				longer[isRequest(k)]++
@@ -87,6 +88,16 @@ func TestFurtherFields(t *testing.T) {
 	}
 	if longer[true] < 100 || longer[false] < 100 {
 		t.Errorf("only %d requests and %d answers took a further field", longer[true], longer[false])
+	}
+}
+
+// TestLaterHello has a field that a client sends before it knows the node's version.
+func TestLaterHello(t *testing.T) {
+	for highest, want := range map[wire.Version]error{latest: firn.ErrUnsupported, latest + 1: nil} {
+		hello := generic(t, wire.AppendBody(nil, &wire.Hello{VersionMin: 1, VersionMax: highest, Cluster: someID}))
+		if _, err := parseGeneric(t, wire.KindHello, append(hello, unknownField)); !errors.Is(err, want) {
+			t.Errorf("from a client of version %d: got %v, want %v", highest, err, want)
+		}
 	}
 }
 
@@ -152,6 +163,15 @@ func TestEmptyItems(t *testing.T) {
 	}
 }
 
+// TestEmptyMatches has such items in lists that are read by hand, each of which is within its limit.
+func TestEmptyMatches(t *testing.T) {
+	group := generic(t, wire.AppendBody(nil, &wire.DefineGroup{Is: wire.KindCreateGroup, ID: someID}))[1].([]any)
+	group = append(group, slices.Repeat([]any{[]any{}}, firn.MatchNamesMax))
+	if _, err := parseGeneric(t, wire.KindDeploy, []any{someID[:], 0, []any{}, slices.Repeat([]any{group}, 10)}); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "limit") {
+		t.Errorf("got %v", err)
+	}
+}
+
 // TestOlderPeer writes an answer with fields of version 2 for a client of version 1.
 func TestOlderPeer(t *testing.T) {
 	known := wire.ClusterStatus{Leader: "n1", Nodes: []wire.NodeStatus{{ID: "n1"}}}
@@ -181,14 +201,36 @@ func walk(l *wire.Layout, path string, visit func(string, *wire.Layout)) {
 	}
 }
 
-// TestRequestsAreLimited asks for a limit on each list that a client can send.
-func TestRequestsAreLimited(t *testing.T) {
+// TestTags asks for a limit on each list that a client can send, and for versions that exist.
+func TestTags(t *testing.T) {
 	for k, l := range wire.TaggedLayouts() {
 		walk(l, k.String(), func(path string, l *wire.Layout) {
 			if isRequest(k) && l.Elem != nil && l.Type.Kind() == reflect.Slice && l.Max == 0 {
 				t.Errorf("the list %s (%s) needs a max in its tag", l.Name, path)
 			}
+			if l.Since > latest {
+				t.Errorf("the field %s (%s) is of version %d; raise wire.ProtocolVersion", l.Name, path, l.Since)
+			}
 		})
+	}
+}
+
+// TestHandWritten counts the fields of the structs whose tags have no effect. A new one would not be sent.
+func TestHandWritten(t *testing.T) {
+	for _, c := range []struct {
+		value  any
+		fields int
+	}{
+		{firn.Query{}, 20}, {firn.Condition{}, 6}, {firn.MatchItem{}, 3}, {firn.Command{}, 5}, {firn.Write{}, 6}, {firn.ScheduleOp{}, 12},
+		{firn.Recurrence{}, 5}, {firn.Appended{}, 9}, {firn.Written{}, 6}, {firn.Delivery{}, 5}, {firn.Token{}, 2}, {firn.Settlement{}, 4},
+		{firn.ViewUsed{}, 5}, {firn.Truncate{}, 1}, {firn.Limits{}, 3}, {firn.Metadata{}, 1}, {firn.Delete{}, 0}, {firn.Tombstone{}, 0},
+		{wire.Append{}, 2}, {wire.AppendAt{}, 2}, {wire.AppendHistory{}, 2}, {wire.Write{}, 5}, {wire.ScheduleOp{}, 2}, {wire.Appended{}, 7},
+		{wire.WrittenAt{}, 4}, {wire.Read{}, 2}, {wire.Events{}, 1}, {wire.Credit{}, 1}, {wire.Deliveries{}, 1}, {wire.Delivery{}, 9},
+		{wire.DeliveryFault{}, 2}, {wire.Settle{}, 5}, {wire.SQLRows{}, 1}, {wire.ScheduleIs{}, 2}, {wire.StateIs{}, 1}, {wire.SnapshotInfo{}, 8},
+	} {
+		if typ := reflect.TypeOf(c.value); typ.NumField() != c.fields {
+			t.Errorf("%v is encoded by hand; add its new field to that code, and then count it here", typ)
+		}
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 )
 
 // Layout says how a Go value is sent. A struct is an array of its fields, in the order of their
-// declaration. A field's tag "wire" has these options, separated by commas:
+// declaration. A field can be a bool, a string, bytes, a whole number of 0 or more, a type in [byHand], or
+// a struct, list or pointer of these. Its tag "wire" has these options, separated by commas:
 //
 //	since=2     the protocol version that has added it. It comes after all older fields, wherever it
 //	            is declared. It is left out if it and all later ones are zero, and for an older peer
@@ -21,7 +22,8 @@ import (
 //	required    zero is refused
 //	nil         a nil list, or nil bytes, differ from empty ones
 //	inline      the fields of this struct are fields of the enclosing array
-//	-           it is not sent
+//	rate        a float64 is events per second, and is sent in thousandths
+//	-           it is not sent, unless an only names it
 //
 // Version 1 was laid out by hand. Its fields need three more options:
 //
@@ -36,19 +38,19 @@ type Layout struct {
 
 	Since    Version
 	Optional bool
+	Required bool
 	Nilable  bool
 	Max      uint64 // 0: that of its type
 
-	required bool
-	index    []int // of the field in the enclosing struct
-	place    []int // in the array, and in a nested one
-	byHand   func(*codec, reflect.Value)
+	index  []int // of the field in the enclosing struct
+	place  []int // in the array, and in a nested one
+	byHand func(*codec, reflect.Value)
 }
 
 // limits are the constants that a tag can name.
 var limits = map[string]uint64{
-	"typesMax": typesMax, "writesMax": writesMax, "IdleGroupsMax": IdleGroupsMax, "CheckTypesMax": CheckTypesMax,
-	"SQLArgsMax": firn.SQLArgsMax, "RedeliveryMax": firn.RedeliveryMax,
+	"typesMax": typesMax, "writesMax": writesMax, "dueMax": dueMax, "typesBetweenMax": typesBetweenMax, "stateWarningsMax": stateWarningsMax,
+	"IdleGroupsMax": IdleGroupsMax, "CheckTypesMax": CheckTypesMax, "SQLArgsMax": firn.SQLArgsMax, "RedeliveryMax": firn.RedeliveryMax,
 	"DeploymentChangesMax": firn.DeploymentChangesMax, "ErasurePrefixesMax": firn.ErasurePrefixesMax,
 }
 
@@ -101,7 +103,9 @@ func field(f reflect.StructField) []Layout {
 				l.Max = uint64(number(f, value))
 			}
 		case "required":
-			l.required = true
+			l.Required = true
+		case "rate":
+			l.byHand = func(c *codec, v reflect.Value) { c.rate(v.Addr().Interface().(*float64)) }
 		case "nil":
 			l.Nilable = true
 		case "inline":
@@ -141,10 +145,10 @@ func number(f reflect.StructField, text string) int {
 
 // complete sets what follows from the layout's type.
 func (l *Layout) complete(only []string) {
-	if l.byHand = byHand[l.Type]; l.byHand != nil {
-		return
-	}
 	switch kind := l.Type.Kind(); {
+	case l.byHand != nil:
+	case byHand[l.Type] != nil:
+		l.byHand = byHand[l.Type]
 	case kind == reflect.Struct:
 		l.Fields = arrange(l.Type, fieldsOf(l.Type, only))
 	case (kind == reflect.Slice || kind == reflect.Array) && l.Type.Elem() == reflect.TypeFor[byte]():

@@ -63,12 +63,13 @@ func TestLimitInTag(t *testing.T) {
 func TestInvalidLayouts(t *testing.T) {
 	for what, v := range map[string]any{
 		"an unknown option": struct {
-			A bool `wire:"sinse=2"`
+			A bool `wire:"added=2"`
 		}{},
 		"an unknown limit": struct {
 			A []bool `wire:"max=Nothing"`
 		}{},
 		"a type that cannot be sent": struct{ A map[string]bool }{},
+		"a number with a fraction":   struct{ A float64 }{},
 		"an index after a gap": struct {
 			A bool `wire:"1"`
 		}{},

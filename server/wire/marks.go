@@ -8,7 +8,4 @@ type Marks struct {
 	Marks []firn.Mark `wire:"max=4096"`
 }
 
-// marksMax is the most marks in one frame.
-const marksMax = 4096
-
 func (*Marks) Kind() Kind { return KindMarks }

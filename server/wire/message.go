@@ -15,8 +15,8 @@ func New(k Kind) Message {
 }
 
 // Parse parses the body of a frame. The byte slices of the message point into
-// body. The error is an *firn.Error: ErrUnsupported for an unknown kind,
-// ErrInvalid for an invalid body.
+// body. The error is an *firn.Error: ErrUnsupported for an unknown kind, or a
+// request with an unknown field; ErrInvalid for an invalid body.
 func Parse(k Kind, body []byte) (Message, error) {
 	m := New(k)
 	if m == nil {

@@ -26,7 +26,12 @@ type Operation struct {
 // that starts no call.
 func (k Kind) Operation() Operation { return operations[k].Operation }
 
-// isRequest reports whether only clients send this kind.
-func (k Kind) isRequest() bool {
-	return k.Operation().Answer != 0 || k == KindHello || k == KindCancel || k == KindCredit
+// isStrict reports whether a message is refused if it has unknown fields, as all are that only clients
+// send. The Hello of a later release comes before its client can know the node's version. That client
+// learns from Welcome which fields were skipped.
+func isStrict(m Message) bool {
+	if hello, ok := m.(*Hello); ok {
+		return hello.VersionMax <= ProtocolVersion
+	}
+	return m.Kind().Operation().Answer != 0 || m.Kind() == KindCancel || m.Kind() == KindCredit
 }

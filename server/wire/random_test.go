@@ -39,14 +39,14 @@ func fill(r *rand.Rand, l *Layout, v reflect.Value) {
 		if !l.Nilable || r.IntN(2) == 0 {
 			v.SetBytes(make([]byte, r.IntN(3)))
 		}
-	case !l.required && r.IntN(2) == 0:
+	case !l.Required && r.IntN(2) == 0:
 	case l.byHand != nil:
 		values := someValues[l.Type]
 		v.Set(reflect.ValueOf(values[r.IntN(len(values))]))
 	case kind == reflect.Pointer:
 		v.Set(reflect.New(l.Elem.Type))
 		elem := *l.Elem
-		elem.required = true
+		elem.Required = true
 		fill(r, &elem, v.Elem())
 	case kind == reflect.Slice:
 		v.Set(reflect.MakeSlice(l.Type, 2, 2))

@@ -48,7 +48,7 @@ func (c *codec) query(q *firn.Query) {
 	c.uint(&q.Limit)
 	c.bool(&q.Raw)
 	c.bool(&q.System)
-	c.consistency(&q.Consistency)
+	c.tagged(&q.Consistency)
 	c.strings(&q.TypePrefixes, typesMax)
 	c.strings(&q.StreamPrefixes, typesMax)
 	c.id(&q.History)

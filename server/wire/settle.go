@@ -26,7 +26,7 @@ type Settle struct {
 // never retries or last attempts.
 type Prefetch struct {
 	Count   uint32
-	Release []firn.Token `wire:"max=65536"` // not started; unlike after GiveBack, the consumer gets more deliveries
+	Release []firn.Token `wire:"max=dueMax"` // not started; unlike after GiveBack, the consumer gets more deliveries
 }
 
 // SettlementsMax is the most answers in one Settle.
@@ -68,7 +68,7 @@ func (c *codec) settlement(a *firn.Settlement) {
 // StillDue has the unanswered deliveries of a consumer that it may still start: their
 // lease runs, and their event is visible.
 type StillDue struct {
-	Tokens []firn.Token `wire:"max=65536"`
+	Tokens []firn.Token `wire:"max=dueMax"`
 }
 
 // dueMax is more than a group lets one consumer hold.

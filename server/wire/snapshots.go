@@ -42,7 +42,8 @@ func (*RemoveSnapshots) Kind() Kind { return KindRemoveSnapshots }
 
 // snapshotInfo leaves out partial if that is unknown.
 //
-//	snapshot info = [stream str, fold str, version bin, revision uint, bytes uint, needed bool; partial bool]
+//	snapshot info = [stream str, fold str, version bin of 16 bytes, revision uint, bytes uint,
+//	                 needed bool; partial bool]
 func (c *codec) snapshotInfo(s *SnapshotInfo) {
 	outer := c.begin(length(6, s.Partial || s.Whole))
 	c.string(&s.Stream)

@@ -68,7 +68,8 @@ func (*SQLAnswer) Kind() Kind { return KindSQLAnswer }
 
 // viewUsed has a view's gaps with only their counts, because the warnings have the rest.
 //
-//	view used = [name str, version uint, failed uint; [partial uint, keyless uint, str, bool]]
+//	view used = [name str, version uint, failed uint; [partial uint, keyless uint, first keyless str,
+//	             outdated bool]]
 func (c *codec) viewUsed(v *firn.ViewUsed) {
 	outer := c.begin(length(3, v.Partial > 0 || v.Keyless > 0))
 	c.string(&v.Name)

@@ -19,7 +19,6 @@ func init() {
 	codeByHand(func(c *codec, id *[16]byte) { c.id((*firn.ID)(id)) })
 	codeByHand((*codec).time)
 	codeByHand((*codec).duration)
-	codeByHand((*codec).rate)
 	codeByHand((*codec).expectation)
 	codeByHand((*codec).point)
 	codeByHand((*codec).life)
@@ -69,7 +68,7 @@ func (c *codec) fields(fields []Layout, v reflect.Value) {
 		if c.left > 0 {
 			c.value(l, l.in(v))
 		}
-		if l.required && c.reading && l.in(v).IsZero() {
+		if l.Required && c.reading && l.in(v).IsZero() {
 			c.fail("field " + l.Name + ": it needs a value")
 		}
 	}
@@ -203,17 +202,13 @@ func (c *codec) slice(l *Layout, v reflect.Value) {
 	}
 	outer, first := c.begin(v.Len()), 0
 	if c.reading {
-		if uint64(c.left) > cmp.Or(l.Max, anyNumber) || !c.in.reserve(c.left, l.Elem.Type.Size()) {
-			c.fail(overLimit)
-			c.left = 0
-		}
-		if l.Nilable && v.IsNil() {
+		if first = v.Len(); c.admit(cmp.Or(int(l.Max), anyNumber), l.Elem.Type.Size()) {
+			v.Grow(c.left)
+			v.SetLen(first + c.left)
+			v.Slice(first, v.Len()).Clear() // the list may have been used before
+		} else if l.Nilable && v.IsNil() {
 			v.Set(reflect.MakeSlice(l.Type, 0, 0))
 		}
-		first = v.Len()
-		v.Grow(c.left)
-		v.SetLen(first + c.left)
-		v.Slice(first, v.Len()).Clear() // the list may have been used before
 	}
 	for i := first; i < v.Len() && c.in.failed == ""; i++ {
 		c.value(l.Elem, v.Index(i))

@@ -58,14 +58,6 @@ func (c *codec) duration(d *time.Duration) {
 	}
 }
 
-// consistency is [local, at least].
-func (c *codec) consistency(v *firn.Consistency) {
-	outer := c.begin(2)
-	c.bool(&v.Local)
-	c.position(&v.AtLeast)
-	c.end(outer)
-}
-
 // expectation is [kind], or [kind, revision] for an exact revision.
 func (c *codec) expectation(e *firn.Expectation) {
 	scalar(c, e, (*reader).expectation, appendExpectation)

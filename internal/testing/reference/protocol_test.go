@@ -102,10 +102,13 @@ func (p *protocol) array(fields []wire.Layout) string {
 		switch { // a word is not repeated
 		case strings.HasSuffix(name, " "+value):
 			text += name
-		case name == "", strings.HasPrefix(value+" ", name+" "), strings.HasSuffix(value, " "+name):
+		case name == "", strings.HasPrefix(value+" ", name+" "), strings.HasSuffix(value, " "+name) && f.Type.Kind() != reflect.Slice:
 			text += value
 		default:
 			text += name + " " + value
+		}
+		if f.Required {
+			text += " (required)"
 		}
 		if f.Since > 0 {
 			text += fmt.Sprintf(" (since version %d)", f.Since)
@@ -130,7 +133,7 @@ func (p *protocol) value(l *wire.Layout) string {
 		p.addPart(name, p.array(l.Fields))
 		return name
 	case kind == reflect.Pointer:
-		return p.value(l.Elem) + " or nil"
+		return p.value(l.Elem) + map[bool]string{false: " or nil"}[l.Required]
 	case kind == reflect.Array:
 		return fmt.Sprintf("bin of %d bytes", l.Type.Len())
 	case kind == reflect.Slice && l.Elem == nil:

@@ -52,7 +52,7 @@ func (j job) reading() func(bytes uint64) {
 	return func(bytes uint64) {
 		if now := time.Now(); now.Sub(reported) >= progressEvery && j.call.credit.Load() > 0 {
 			reported = now
-			j.spend(j.frame(&wire.Progress{Done: bytes}))
+			_ = j.spend(j.frame(&wire.Progress{Done: bytes})) // the next part meets the error too
 		}
 	}
 }

@@ -28,11 +28,11 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	if err != nil {
 		return err
 	}
-	if hello.VersionMin > wire.ProtocolVersion || hello.VersionMax < wire.ProtocolVersionMin {
+	c.version = min(hello.VersionMax, wire.ProtocolVersion)
+	if c.version < max(hello.VersionMin, wire.ProtocolVersionMin) {
 		return firn.Errorf(firn.ErrUnsupported, "this node supports protocol versions %d to %d, but the client supports versions %d to %d",
 			wire.ProtocolVersionMin, wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
 	}
-	c.version = min(hello.VersionMax, wire.ProtocolVersion)
 	if err := registry.Refusal(c.nc); err != nil && hello.Client != wire.StatusClient {
 		return err
 	}

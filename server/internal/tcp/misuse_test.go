@@ -46,6 +46,7 @@ func TestStrangers(t *testing.T) {
 		{"a length of 4 GiB", append([]byte(wire.Magic), huge...), firn.ErrTooLarge},
 		{"a call before Hello", append([]byte(wire.Magic), wire.AppendFrame(nil, 1, &wire.Head{})...), firn.ErrInvalid},
 		{"another protocol version", append([]byte(wire.Magic), late...), firn.ErrUnsupported},
+		{"no version at all", wire.AppendFrame([]byte(wire.Magic), 0, &wire.Hello{VersionMin: 2, VersionMax: 1}), firn.ErrUnsupported},
 		{"a Hello that is cut short", append([]byte(wire.Magic), frame[:len(frame)-3]...), firn.ErrTimeout},
 		{"nothing at all", nil, firn.ErrTimeout},
 	} {

@@ -26,7 +26,7 @@ func (j job) progress() func(done, total uint64) {
 	return func(done, total uint64) {
 		if now := time.Now(); now.Sub(reported) >= progressEvery {
 			reported = now
-			j.put(j.frame(&wire.Progress{Done: done, Total: total}))
+			_ = j.put(j.frame(&wire.Progress{Done: done, Total: total})) // a lost connection ends the call
 		}
 	}
 }

@@ -216,7 +216,7 @@ func (s *Server) sayGoodbye(ctx context.Context) {
 	defer cancel()
 	for _, c := range s.snapshot() {
 		if c.ready.Load() {
-			c.out.Send(ctx, c.version.FrameOf(0, &wire.Plain{Is: wire.KindGoodbye}))
+			_ = c.out.Send(ctx, c.version.FrameOf(0, &wire.Plain{Is: wire.KindGoodbye}))
 		}
 	}
 }

@@ -47,7 +47,7 @@ func TestUnknownField(t *testing.T) {
 	frame = append(frame, 0xc0, 0xc3) // no command, and true
 	wire.EndFrame(frame, 0)
 	r.write(frame)
-	r.refused(7, firn.ErrUnsupported)
+	_ = r.refused(7, firn.ErrUnsupported)
 	if head, _, err := store.Head(t.Context(), firn.Consistency{}); head != 0 || err != nil {
 		t.Errorf("the head is %d (%v)", head, err)
 	}
