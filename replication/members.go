@@ -109,7 +109,7 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 			return firn.Errorf(firn.ErrInvalid, "cannot transfer leadership: node %s is the only voter of the cluster", n.o.ID)
 		}
 		if id = n.awaitSuccessor(ctx); id == "" {
-			return firn.Errorf(firn.ErrUnavailable, "no other voter is up and has free disk space, so node %s remains the leader", n.o.ID)
+			return firn.Errorf(firn.ErrUnavailable, "no other voter is up, has caught up and has free disk space, so node %s remains the leader", n.o.ID)
 		}
 	}
 	s, ok := n.member(id)
@@ -122,7 +122,9 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 	if p := n.exchange.peer(id); isNamed && p.up && n.o.Reluctance(p.report.Backup) > n.o.Reluctance(n.o.backupReport()) {
 		return firn.Errorf(firn.ErrInvalid, "node %s lacks the cluster's --bucket or cannot open it, and does not lead while another node can; restart it with the same bucket flags as the leader", id)
 	}
+	term := n.raft.CurrentTerm()
 	if err := await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address)); err != nil {
+		n.transfers.noteFailed(id, term, n.raft.LastIndex())
 		return firn.Errorf(firn.ErrUnavailable, "leadership was not transferred to node %s: %v; try again", id, err)
 	}
 	return nil
@@ -131,12 +133,15 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 // successor returns the voter that had applied most when it last answered, or
 // "" if no other voter can lead. The library's own choice could be a voter that
 // is down. One that had to step down lately comes after the others, and one that
-// lacks the bucket comes last.
+// lacks the bucket comes last. After a failed transfer, a voter must catch up first.
 func (n *Node) successor() (id string) {
 	furthest, lowest := uint64(0), math.MaxInt
 	for _, s := range n.members() {
 		p := n.exchange.peer(string(s.ID))
 		if s.Suffrage != voter || string(s.ID) == n.o.ID || !p.up || !p.report.canLead() {
+			continue
+		}
+		if n.transfers.isPending(string(s.ID), n.raft.CurrentTerm(), p.report.Commit) {
 			continue
 		}
 		if p.report.SteppedDown {

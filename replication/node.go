@@ -44,6 +44,7 @@ type Node struct {
 	addresses  addresses
 	space      space
 	refusal    refusal
+	transfers  transfers
 	leadership leadership
 	clock      clock
 	progress   progress
