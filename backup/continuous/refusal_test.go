@@ -42,6 +42,7 @@ func TestOldNodesRefuseChangesAfterAClaim(t *testing.T) {
 		old.wantRefusal("firn bucket claim")
 		restored.append(1, "an unreachable bucket stops nothing")
 		old.setAway(false)
+		restored.settled() // it has lost the bucket too, and notices a claim only after its next retry
 
 		old.claim() // the first one was a mistake
 		old.append(1, "production again")
