@@ -58,7 +58,7 @@ func NewMemory(o MemoryOptions) Store {
 
 		personal: o.Personal, erasedAt: map[string]Position{}, erasedDrafts: map[draftName]bool{},
 
-		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, starts: map[ID]time.Time{}, byHand: byHand},
+		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, settings: map[ID]setting{}, byHand: byHand},
 		commands:  map[Position]CommandUse{}, eventless: map[ID][]CommandUse{}, sequences: map[string]Position{},
 		unchecked: map[draftName]string{},
 	}

@@ -5,12 +5,33 @@ import (
 	"time"
 )
 
+// setting is what a [Series] needs of the operation that has set it.
+type setting struct {
+	start, time time.Time
+	position    Position
+	edited      *Series
+}
+
+func (m *memory) keepSetting(op *ScheduleOp, before *Series) {
+	set := setting{start: before.StartAfter(op), time: m.clock(), position: m.head() + 1}
+	if before.IsEditedBy(op) {
+		set.edited = before
+	}
+	m.schedules.settings[op.ID] = set
+}
+
 func (m *memory) seriesOf(op *ScheduleOp) *Series {
 	s := m.scheduleOf(op)
 	if s == nil || s.Recurrence.IsZero() {
 		return new(Series)
 	}
-	series := &Series{*s, m.schedules.starts[s.ID]}
+	set, at := m.schedules.settings[s.ID], s.Position
+	series := &Series{ScheduleInfo: *s, Start: set.start, SetAt: set.time, Edited: func() (*Series, error) {
+		if at != set.position {
+			return nil, nil
+		}
+		return set.edited, nil
+	}}
 	isShared := func(stream string) bool { return slices.Contains(s.Streams, stream) }
 	if series.isOpen() || slices.ContainsFunc(scheduledStreams(op.Writes), isShared) {
 		return series

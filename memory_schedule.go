@@ -16,7 +16,7 @@ type schedules struct {
 	latest   map[string]*ScheduleInfo // by key
 	receipts map[ID]receipt           // of every operation that was made
 	watches  map[ID]*watch            // by the id of the setting
-	starts   map[ID]time.Time         // likewise; see [Series]
+	settings map[ID]setting           // likewise, of recurring schedules
 	paused   bool
 	timer    *time.Timer // set to the next due time
 	byHand   bool        // the clock is the caller's, so no timer can follow it
@@ -118,7 +118,7 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 	for id, r := range made {
 		r.end = m.head()
 		if r.op.Action == ScheduleSet {
-			r.doomed = m.whyDoomed(r.schedule)
+			r.doomed = m.whyDoomed(r.schedule.Writes, m.schedules.watches[id])
 		}
 		m.schedules.receipts[id] = r
 	}
@@ -162,6 +162,30 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 				return err
 			}
 		}
+		if err := m.judgeSetting(op); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// judgeSetting refuses a setting that would lose another schedule, bring one back, or never fire.
+func (m *memory) judgeSetting(op *ScheduleOp) error {
+	before := cmp.Or(m.scheduleOf(op), new(ScheduleInfo))
+	if op.Action != ScheduleSet || continues(op, before) {
+		return nil
+	}
+	if err := before.CheckReplacement(op, scheduledStreams(op.Writes)); err != nil {
+		return err
+	}
+	_, deletedAt := m.deletedSinceSet(op.Writes, m.schedules.watches[before.ID])
+	if err := m.seriesOf(op).CheckRevival(op, deletedAt > 0); err != nil {
+		return err
+	}
+	fresh := &watch{from: m.head()}
+	m.noteVisibleMatch(fresh, op.Writes)
+	if why := m.whyDoomed(op.Writes, fresh); why != "" {
+		return ScheduleDoomed(op.Key, why)
 	}
 	return nil
 }
@@ -181,9 +205,13 @@ func (m *memory) scheduleOf(op *ScheduleOp) *ScheduleInfo {
 // repeatsOp reports whether an operation has the content of the one that has left a
 // receipt. Writes for a tombstoned stream are not compared, since a store may have erased them.
 func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
-	epoch, first := time.Unix(0, 0), r.op
+	epoch, first, rule := time.Unix(0, 0), r.op, op.Recurrence
+	isStoredPolicy := r.schedule != nil && rule.CatchUp == r.schedule.Recurrence.CatchUp
+	if isStoredPolicy || rule.CatchUp == CatchUpDefault {
+		rule.CatchUp = first.Recurrence.CatchUp // either may have left it to the store
+	}
 	sameKey := op.Key == first.Key || r.schedule != nil && (op.Key == r.schedule.Key || op.Key == r.schedule.ID.String())
-	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch)) && op.Recurrence.Equal(first.Recurrence)
+	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch)) && rule.Equal(first.Recurrence)
 	erasable := slices.ContainsFunc(first.Writes, func(w Write) bool { return hasDrafts(w) && m.judge(Check(w.Stream, Any)) != nil })
 	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(byStream(op.Writes), byStream(first.Writes), m.sameWrite))
 }
@@ -214,7 +242,7 @@ func (m *memory) applyScheduleOp(op *ScheduleOp, due time.Time) *ScheduleInfo {
 		s = &ScheduleInfo{Key: op.Key, ID: op.ID, State: SchedulePending, Due: due, Streams: scheduledStreams(op.Writes), Writes: op.Writes}
 		if !op.Recurrence.IsZero() {
 			s.Recurrence, s.Fired, s.LastDue = op.Recurrence, series.Fired, series.LastDue
-			m.schedules.starts[s.ID] = series.StartAfter(op)
+			m.keepSetting(op, series)
 		}
 		if series.FinishedFor(op) {
 			s.State = ScheduleFired

@@ -11,11 +11,15 @@ type watch struct {
 	matched *ConditionError // a condition has had a visible match
 }
 
+// continues reports whether a setting is a retry or a takeover of an open schedule.
+func continues(op *ScheduleOp, before *ScheduleInfo) bool {
+	return (before.State == SchedulePending || before.State == ScheduleFailed) && op.CausationID == before.ID.String()
+}
+
 // beginWatch is called before a setting replaces a schedule, which may be nil.
 func (m *memory) beginWatch(op *ScheduleOp, before *ScheduleInfo) {
 	w := &watch{from: m.head() + 1}
-	open := before != nil && (before.State == SchedulePending || before.State == ScheduleFailed)
-	if open && op.CausationID == before.ID.String() {
+	if before != nil && continues(op, before) {
 		*w = *m.schedules.watches[before.ID]
 	}
 	m.noteVisibleMatch(w, op.Writes)
@@ -38,7 +42,7 @@ func (m *memory) noteVisibleMatch(w *watch, writes []Write) {
 // whyStopped returns what has happened since a schedule was set that keeps it from firing.
 func (m *memory) whyStopped(s *ScheduleInfo) error {
 	w := m.schedules.watches[s.ID]
-	if stream, at := m.deletedSinceSet(s); at > 0 {
+	if stream, at := m.deletedSinceSet(s.Writes, w); at > 0 {
 		return DeletedSinceSet(stream, at)
 	}
 	if match := cmp.Or(w.matched, m.appendedMatch(w, s.Writes)); match != nil {
@@ -47,23 +51,23 @@ func (m *memory) whyStopped(s *ScheduleInfo) error {
 	return nil
 }
 
-func (m *memory) deletedSinceSet(s *ScheduleInfo) (stream string, at Position) {
-	for _, w := range s.Writes {
-		counts := hasDrafts(w) || w.Expect != Any
-		if at := m.lastLoss(w.Stream); counts && at > m.schedules.watches[s.ID].from {
+// deletedSinceSet finds nothing if since is nil.
+func (m *memory) deletedSinceSet(writes []Write, since *watch) (stream string, at Position) {
+	for _, w := range writes {
+		counts := since != nil && (hasDrafts(w) || w.Expect != Any)
+		if at := m.lastLoss(w.Stream); counts && at > since.from {
 			return w.Stream, at
 		}
 	}
 	return "", 0
 }
 
-// whyDoomed returns [ScheduleResult].Doomed after the append that has set a schedule.
-func (m *memory) whyDoomed(s *ScheduleInfo) string {
-	w := m.schedules.watches[s.ID]
-	if match := cmp.Or(w.matched, m.appendedMatch(w, s.Writes)); match != nil {
+// whyDoomed says why a schedule with these writes is certain to be skipped by now, or returns "".
+func (m *memory) whyDoomed(writes []Write, w *watch) string {
+	if match := cmp.Or(w.matched, m.appendedMatch(w, writes)); match != nil {
 		return DoomedByMatch(match.Index, match.Position)
 	}
-	for _, write := range s.Writes {
+	for _, write := range writes {
 		revision, exact := write.Expect.Exact()
 		isPast := exact && Revision(len(m.streams[write.Stream])) > revision+1
 		exists := write.Expect == None && m.judge(Check(write.Stream, None)) != nil
@@ -71,7 +75,7 @@ func (m *memory) whyDoomed(s *ScheduleInfo) string {
 			return DoomedByRevision(write.Stream, write.Expect)
 		}
 	}
-	if _, at := m.deletedSinceSet(s); at > 0 {
+	if _, at := m.deletedSinceSet(writes, w); at > 0 {
 		return DoomedByDelete(at)
 	}
 	return ""

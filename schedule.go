@@ -93,6 +93,20 @@ type ScheduleInfo struct {
 	LastDue    time.Time  // the latest occurrence for which it has fired
 }
 
+// CheckReplacement refuses a setting that would take the key of an open schedule for other streams, which
+// would then never get their events. streams are those of the setting, sorted.
+func (s *ScheduleInfo) CheckReplacement(op *ScheduleOp, streams []string) error {
+	if op.RequirePending || s.State != SchedulePending && s.State != ScheduleFailed {
+		return nil
+	}
+	for _, stream := range s.Streams {
+		if _, kept := slices.BinarySearch(streams, stream); !kept {
+			return Errorf(ErrConflict, "the key %.128q has a %s schedule for the stream %q, which the new one lacks; nothing was appended. Use another key, or cancel that schedule first", op.Key, s.State, stream)
+		}
+	}
+	return nil
+}
+
 // DeletedSinceSet returns the reason of a schedule that is skipped because one of its
 // streams was deleted at a position.
 func DeletedSinceSet(stream string, at Position) *Error {
@@ -158,7 +172,8 @@ const (
 // leader's clock, the writes are appended as one append, once and never early. Their
 // expectations and conditions are judged then. The schedule is also skipped if one of its
 // streams was deleted in between, or if a condition had a match at any time in between. A
-// pending schedule with the same key is replaced.
+// pending schedule with the same key is replaced. If that appends to a stream to which the new one
+// does not, the error is ErrConflict, unless the setting has [Write.RequirePending].
 //
 //	db.Append(ctx,
 //		firn.To("order-42", firn.None, placed),
@@ -325,9 +340,9 @@ type ScheduleResult struct {
 	// The due time has passed, so the schedule fires immediately unless schedules are paused
 	Overdue  bool   `json:"overdue"`
 	Repeated bool   `json:"repeated"`                        // An earlier attempt made the change, and this describes the schedule that it found
-	Doomed   string `json:"doomed,omitzero" wire:"optional"` // Why the schedule that was set will be skipped, if that is already certain
-	// What else may be unexpected about the schedule that was set: new times that add or drop a firing,
-	// months that it leaves out, or a fold that is certain to refuse its events
+	Doomed   string `json:"doomed,omitzero" wire:"optional"` // Why the schedule will be skipped, if this append has made that certain
+	// What else may be unexpected about the schedule that was set, such as new times that apply only
+	// from the next period, or months that it leaves out
 	Warning string `json:"warning,omitzero" wire:"optional"`
 }
 
@@ -393,6 +408,11 @@ func CheckCancelPrefix(prefix string) error {
 // ScheduleNotFound returns the error for a key that was never used.
 func ScheduleNotFound(key string) *Error {
 	return Errorf(ErrNotFound, "there is no schedule %.128q; check its key and your permissions on its streams", key)
+}
+
+// ScheduleDoomed returns the error for setting a schedule that is certain to be skipped already.
+func ScheduleDoomed(key, why string) *Error {
+	return Errorf(ErrInvalid, "the schedule %.128q could never fire, so nothing was appended: %s", key, why)
 }
 
 // DoomedByMatch returns [ScheduleResult].Doomed for a condition, by its index, that an event matches.

@@ -8,12 +8,13 @@ import (
 
 // timesEdit is a setting that succeeds a recurring schedule. If only the time of day, the day or the
 // zone changes, each new time replaces an old one, and exactly one of the two fires. If the
-// frequency changes there is no such pairing, and the setting says what it adds or drops.
+// frequency changes there is no such pairing, and the setting is refused if it adds or drops a firing.
 type timesEdit struct {
-	*Series
-	op            *ScheduleOp
-	before, after Calendar
-	now           time.Time
+	*Series // as it was before any edits, so that only the last one counts
+	op      *ScheduleOp
+	before  Calendar // nil if its zone is gone, which an edit can repair
+	after   Calendar
+	now     time.Time
 }
 
 const (
@@ -24,92 +25,140 @@ const (
 	skippedMax = 32
 )
 
-// continues reports whether the setting starts from the schedule's due time.
-func (e *timesEdit) continues() bool { return e.isOpen() && !e.startedBy(e.op) }
+func (s *Series) editBy(op *ScheduleOp, after Calendar, parse func(expression, timeZone string) (Calendar, error), now time.Time) (*timesEdit, error) {
+	e := &timesEdit{Series: s, op: op, after: after, now: now}
+	if s.continuesWith(op) && !s.ignoresFirst(op, now) {
+		var err error
+		if e.Series, err = s.unedited(now); err != nil {
+			return nil, err
+		}
+	}
+	if cron, err := e.Recurrence.parse(parse); err == nil {
+		e.before = e.Recurrence.calendar(cron)
+	}
+	return e, nil
+}
+
+// unedited returns the setting that has last fired, started or been moved. Once its due time has passed
+// it is too late to undo the edit that has delayed it, and the setting of that moment takes its place.
+func (s *Series) unedited(now time.Time) (*Series, error) {
+	all := []*Series{s} // the newest first
+	for {
+		older, err := all[len(all)-1].Edited()
+		if err != nil {
+			return nil, err
+		}
+		if older == nil {
+			break
+		}
+		all = append(all, older)
+	}
+	base := all[len(all)-1]
+	for i := len(all) - 2; i >= 0; i-- {
+		isReplacedInTime := i > 0 && all[i-1].SetAt.Before(base.Due)
+		if !base.Due.After(now) && !isReplacedInTime {
+			base = all[i]
+		}
+	}
+	unedited := *base
+	unedited.ID, unedited.State = s.ID, s.State
+	return &unedited, nil
+}
+
+func (e *timesEdit) continues() bool { return e.continuesWith(e.op) }
 
 // first returns the first occurrence of the setting, and a warning. proposed is what the new times
 // would give without the old ones.
-func (e *timesEdit) first(proposed time.Time) (time.Time, string) {
-	keepsDueOrIsRefused := e.continues() && (e.op.Recurrence.sameTimes(e.Recurrence) || !e.Due.After(e.now))
-	if !e.exists() || proposed.IsZero() || keepsDueOrIsRefused {
-		return proposed, ""
-	}
-	first, warning := e.firstOfNewTimes(proposed)
-	if !e.startedBy(e.op) && e.repeatsDay(first) {
-		next := e.after.Next(first)
-		return next, describeSkipped(first, next, "day")
-	}
-	if warning == "" && !e.continues() {
-		warning = e.describeRestart(first)
-	}
-	return first, warning
-}
-
-// describeRestart is for a setting with a new start, or after the schedule has ended.
-func (e *timesEdit) describeRestart(first time.Time) string {
-	if e.op.startIn(e.after, e.now).Equal(first) { // that very time was asked for
-		return ""
+func (e *timesEdit) first(proposed time.Time) (time.Time, string, error) {
+	switch {
+	case !e.exists() || e.before == nil || proposed.IsZero():
+		return proposed, "", nil
+	case e.startedBy(e.op):
+		return proposed, e.describeStart(proposed), nil
+	case e.continues() && e.op.Recurrence.sameTimes(e.Recurrence):
+		return e.Due, "", nil
 	}
 	before, wasCron := e.before.(zonedCalendar)
-	if !wasCron {
-		if e.Fired > 0 && e.Recurrence.Every > frequent && first.Before(e.LastDue.Add(e.Recurrence.Every)) {
-			return describeAdded(first, "interval")
-		}
-		return ""
+	after, isCron := e.after.(zonedCalendar)
+	first, p := proposed, periods{}
+	switch {
+	case wasCron:
+		p = e.periodsOf(before, proposed)
+	case isCron:
+		p = e.periodsOf(after, proposed)
+	case e.continues():
+		return e.firstOfInterval()
 	}
-	all := []periods{e.periodsOf(before, first), {unit: "day"}}
-	if after, isCron := e.after.(zonedCalendar); isCron {
-		all = append(all, e.periodsOf(after, first))
+	isPaired := wasCron && isCron && before.Period() == after.Period()
+	if isPaired {
+		first = e.pairedFirst(p, proposed)
 	}
-	if i := slices.IndexFunc(all, func(p periods) bool { return e.firesAgain(p, first) }); i >= 0 {
-		return describeAdded(first, all[i].unit)
+	if wasCron && isCron && e.repeatsDay(first) {
+		first = e.after.Next(first)
 	}
-	if e.dropsCancelled(all[0], first) {
-		return describeDropped(e.Due, all[0].unit)
+	var err error
+	switch {
+	case !e.continues() || e.before.Next(e.Due).Sub(e.Due) <= frequent:
+	case isPaired && e.firesOnceIn(p):
+		err = e.checkSuccessor(p, first)
+	default:
+		err = e.checkRestOfPeriod(p, first)
+	}
+	return first, e.describeDelay(p, proposed, first), err
+}
+
+// describeDelay says why the new times do not apply at once.
+func (e *timesEdit) describeDelay(p periods, proposed, first time.Time) string {
+	switch {
+	case first.Before(proposed):
+		return fmt.Sprintf("its new times would drop the firing at %s from the current %s, so they apply only after it; to drop it, move the schedule to %s",
+			formatDue(first), p.unit, formatDue(e.after.Next(first)))
+	case first.After(proposed):
+		return fmt.Sprintf("its new times would add a firing at %s to the current %s, so they apply only from %s; for an extra firing, create another schedule",
+			formatDue(proposed), p.unit, formatDue(first))
 	}
 	return ""
 }
 
-// dropsCancelled reports whether a schedule was cancelled before its firing of the current period, and is
-// created again with times that leave that period out.
-func (e *timesEdit) dropsCancelled(p periods, first time.Time) bool {
-	if e.State != ScheduleCancelled || e.startedBy(e.op) || !e.Due.After(e.now) {
-		return false
+// describeStart is for a new start, which is always obeyed.
+func (e *timesEdit) describeStart(first time.Time) string {
+	before, wasCron := e.before.(zonedCalendar)
+	if !wasCron || e.op.startIn(e.after, e.now).Equal(first) { // that very time was asked for
+		return ""
 	}
-	_, oldEnd := p.around(e.now, zoneOf(e.before), zoneOf(e.before))
-	_, newEnd := p.around(e.now, zoneOf(e.before), zoneOf(e.after))
-	return e.Due.Before(oldEnd) && !first.Before(newEnd)
+	for _, p := range []periods{e.periodsOf(before, first), {unit: "day"}} {
+		if e.firesAgain(p, first) {
+			return fmt.Sprintf("its new start adds a firing at %s to a %s in which it has already fired; to leave that out, move the schedule", formatDue(first), p.unit)
+		}
+	}
+	return ""
 }
 
 // repeatsDay reports whether a time is the only one of a day on which the schedule has fired already.
 func (e *timesEdit) repeatsDay(t time.Time) bool {
 	days := periods{unit: "day"}
-	areCron := e.Recurrence.Cron != "" && e.op.Recurrence.Cron != ""
-	return areCron && e.firesAgain(days, t) && len(days.occurrencesAround(e.after, t, zoneOf(e.after))) == 1
+	return e.firesAgain(days, t) && len(days.occurrencesAround(e.after, t, zoneOf(e.after))) == 1
 }
 
-// firesAgain reports whether a time is in a period whose only occurrence has fired.
+// firesAgain reports whether a time is in a period whose only occurrence has fired. It does not go by
+// LastDue, which may be a time of an earlier setting, in another zone.
 func (e *timesEdit) firesAgain(p periods, t time.Time) bool {
-	zone := zoneOf(e.before)
-	begin, end := p.around(e.LastDue, zone, zoneOf(e.after))
-	return !e.LastDue.IsZero() && !t.Before(begin) && t.Before(end) && len(p.occurrencesAround(e.before, e.LastDue, zone)) == 1
+	if e.Fired == 0 {
+		return false
+	}
+	_, pending := e.pending()
+	zone, last := zoneOf(e.before), latestUpTo(e.before, pending.Add(-time.Microsecond))
+	begin, end := p.around(last, zone, zoneOf(e.after))
+	return !t.Before(begin) && t.Before(end) && len(p.occurrencesAround(e.before, last, zone)) == 1
 }
 
-func (e *timesEdit) firstOfNewTimes(proposed time.Time) (time.Time, string) {
-	before, wasCron := e.before.(zonedCalendar)
-	after, isCron := e.after.(zonedCalendar)
-	switch {
-	case wasCron && isCron && before.Period() == after.Period():
-		return e.firstOfSamePeriod(e.periodsOf(before, proposed), proposed)
-	case !e.continues():
-	case wasCron:
-		return proposed, e.describeChange(e.periodsOf(before, proposed), proposed)
-	case isCron:
-		return proposed, e.describeChange(e.periodsOf(after, proposed), proposed)
-	case e.Recurrence.Every > 0 && e.op.Recurrence.Every > 0:
-		return e.firstOfInterval()
+// pending returns when the old times fire next, and for which of their occurrences. A move or an
+// earlier edit may have delayed it.
+func (e *timesEdit) pending() (due, occurrence time.Time) {
+	if due = e.Due; !due.After(e.LastDue) { // the series has reached its end
+		due = e.before.Next(e.LastDue)
 	}
-	return proposed, ""
+	return due, latestUpTo(e.before, due)
 }
 
 // periodsOf puts Sunday into the week of the days that are closer to it.
@@ -120,34 +169,10 @@ func (e *timesEdit) periodsOf(c zonedCalendar, proposed time.Time) periods {
 	return periods{c.Period(), time.Sunday}
 }
 
-func (e *timesEdit) firstOfSamePeriod(p periods, proposed time.Time) (time.Time, string) {
-	first := e.pairedFirst(p, proposed)
-	switch {
-	case e.startedBy(e.op):
-		return proposed, e.describeStart(p, proposed, first)
-	case e.continues() && !e.firesOnceIn(p):
-		if warning := e.describeChange(p, first); warning != "" {
-			return first, warning
-		}
-	}
-	switch {
-	case first.Equal(proposed):
-		return first, ""
-	case first.Before(proposed):
-		return first, fmt.Sprintf("its new times would drop the firing at %s from the current %s, so they apply only after it; to drop it, move the schedule to %s",
-			formatDue(first), p.unit, formatDue(e.after.Next(first)))
-	}
-	return first, describeSkipped(proposed, first, p.unit)
-}
-
 // pairedFirst passes over the new times whose counterparts are done with. The pending occurrence stays
 // if its own counterpart has passed, or if it was moved out of its period.
 func (e *timesEdit) pairedFirst(p periods, proposed time.Time) time.Time {
-	due := e.Due
-	if !due.After(e.LastDue) { // the series has reached its end
-		due = e.before.Next(e.LastDue)
-	}
-	pending := latestUpTo(e.before, due) // a move or an earlier edit may have delayed it
+	due, pending := e.pending()
 	first := proposed
 	for skipped := 0; first.Before(due) && e.isDone(p, p.counterpart(first, e.after, e.before), pending); skipped++ {
 		if skipped == skippedMax {
@@ -184,24 +209,19 @@ func (e *timesEdit) firesOnceIn(p periods) bool {
 	return len(p.occurrencesAround(e.before, e.now, zone)) == 1 && len(p.occurrencesAround(e.after, e.now, zone)) == 1
 }
 
-// describeStart is for a new start, which is always obeyed. paired is what it would be without that.
-func (e *timesEdit) describeStart(p periods, first, paired time.Time) string {
-	start := e.op.startIn(e.after, e.now)
-	switch {
-	case paired.After(first) && !start.Equal(first):
-		return fmt.Sprintf("its new start adds a firing at %s to a %s in which it has already fired; to leave that out, move the schedule to %s",
-			formatDue(first), p.unit, formatDue(paired))
-	case paired.Before(first) && !start.After(e.now):
-		return describeDropped(paired, p.unit)
+// checkSuccessor is for times that are so much earlier that the next period's comes before the pending firing.
+func (e *timesEdit) checkSuccessor(p periods, first time.Time) error {
+	_, pending := e.pending()
+	successor := p.counterpart(pending, e.before, e.after)
+	isMoved := !pending.Equal(e.Due)
+	if isMoved || successor.IsZero() || e.after.Next(successor).After(first) {
+		return nil
 	}
-	return ""
+	return e.refuse("drop", e.Due, first)
 }
 
-// describeChange compares the rest of the current period under the old and the new times.
-func (e *timesEdit) describeChange(p periods, first time.Time) string {
-	if e.before.Next(e.Due).Sub(e.Due) <= frequent {
-		return ""
-	}
+// checkRestOfPeriod compares the rest of the current period under the old and the new times.
+func (e *timesEdit) checkRestOfPeriod(p periods, first time.Time) error {
 	oldZone, newZone := zoneOf(e.before), zoneOf(e.after)
 	if e.Recurrence.Cron == "" {
 		oldZone = newZone
@@ -214,11 +234,11 @@ func (e *timesEdit) describeChange(p periods, first time.Time) string {
 	left := slices.DeleteFunc(occurrences(e.after, first, newEnd), e.op.Recurrence.end().Before)
 	switch {
 	case len(left) > len(old) && e.Fired > 0:
-		return describeAdded(firstMissing(left, old), p.unit)
+		return e.refuse("add", firstMissing(left, old), first)
 	case len(left) < len(old):
-		return describeDropped(firstMissing(old, left), p.unit)
+		return e.refuse("drop", firstMissing(old, left), first)
 	}
-	return ""
+	return nil
 }
 
 // firstMissing returns the first time of a list that a shorter one lacks.
@@ -227,11 +247,11 @@ func firstMissing(longer, shorter []time.Time) time.Time {
 }
 
 // firstOfInterval counts the new interval from where the old one began, so no elapsed time is lost.
-func (e *timesEdit) firstOfInterval() (time.Time, string) {
+func (e *timesEdit) firstOfInterval() (time.Time, string, error) {
 	old, every := e.Recurrence.Every, e.op.Recurrence.Every
 	began := e.Due.Add(-old)
 	if began.After(e.now) || e.Start.After(e.now) { // it was moved, or has yet to start
-		return e.Due, ""
+		return e.Due, "", nil
 	}
 	passed, last := e.after.Count(began, e.now)
 	first := last.Add(every)
@@ -241,24 +261,16 @@ func (e *timesEdit) firstOfInterval() (time.Time, string) {
 	switch {
 	case old <= frequent || e.Fired == 0:
 	case !first.Add(every).After(e.Due):
-		return first, describeAdded(first, "interval")
+		return first, "", e.refuse("add", first, first)
 	case !first.Before(e.Due.Add(old)):
-		return first, describeDropped(e.Due, "interval")
+		return first, "", e.refuse("drop", e.Due, first)
 	}
-	return first, ""
+	return first, "", nil
 }
 
-func describeSkipped(skipped, first time.Time, unit string) string {
-	return fmt.Sprintf("its new times would add a firing at %s to the current %s, so they apply only from %s; for an extra firing, create another schedule",
-		formatDue(skipped), unit, formatDue(first))
-}
-
-func describeAdded(t time.Time, unit string) string {
-	return fmt.Sprintf("its new times add to the firings of the current %s, first at %s; if that is not intended, move the schedule to a later time", unit, formatDue(t))
-}
-
-func describeDropped(t time.Time, unit string) string {
-	return fmt.Sprintf("its new times drop the firing at %s from the current %s; if that is not intended, create another schedule for that time", formatDue(t), unit)
+func (e *timesEdit) refuse(verb string, firing, first time.Time) error {
+	return Errorf(ErrInvalid, "the new times of the schedule %.128q would %s a firing at %s, so nothing was changed; to say when they start, give it a due time, such as %s",
+		e.op.Key, verb, formatDue(firing), formatDue(first))
 }
 
 func formatDue(t time.Time) string { return t.UTC().Format(time.RFC3339) }

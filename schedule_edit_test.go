@@ -1,6 +1,7 @@
 package firn_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -36,7 +37,8 @@ func (b *billing) must(err error) {
 }
 
 // do takes a time to advance to, "cancel", "move DUE", or "RULE; ZONE; DUE; UNTIL" without the last parts.
-func (b *billing) do(step string) (warning string) {
+// It returns the warning or the refusal.
+func (b *billing) do(step string) string {
 	b.t.Helper()
 	if to, err := time.Parse("2006-"+billingLayout, "2026-"+step); err == nil {
 		b.now = to
@@ -62,11 +64,14 @@ func (b *billing) do(step string) (warning string) {
 		}
 	}
 	done, err := b.db.Append(b.t.Context(), firn.Write{Schedule: op})
+	if errors.Is(err, firn.ErrInvalid) {
+		return "refused: " + err.Error()
+	}
 	b.must(err)
 	return done.Schedules[0].Warning
 }
 
-// check runs steps, and compares when the events have occurred, and a part of all warnings.
+// check runs steps, and compares when the events have occurred, and a part of all warnings and refusals.
 func (b *billing) check(steps, fired, warns string) {
 	b.t.Helper()
 	var warnings string
@@ -95,20 +100,9 @@ func TestAnEditChargesEachPeriodOnce(t *testing.T) {
 		{"01-15 00:00 | " + evening + " | 02-01 07:00 | " + six + " | " + six + " | 03-02 00:00", "02-01 17:00, 03-01 05:00", drops},
 		{"01-15 00:00 | " + newYork + " | 02-01 07:00 | " + six + " | 03-02 00:00", "02-01 11:00, 03-01 05:00", drops},
 		{"01-15 00:00 | " + evening + " | 02-01 07:00 | " + six + " | " + nine + " | 03-02 00:00", "02-01 08:00, 03-01 08:00", drops},
-		{"01-15 00:00 | " + six + " | 02-01 07:00 | cancel | " + nine + " | 03-02 00:00", "02-01 05:00, 03-01 08:00", adds},
-		{"01-15 00:00 | " + six + " | 02-01 07:00 | " + nine + " | cancel | " + nine + " | 03-02 00:00", "02-01 05:00, 03-01 08:00", adds},
 		{"01-15 00:00 | 0 0 1 * *; Europe/Zurich | 02-01 01:00 | 0 0 1 * *; America/New_York | 0 9 1 * *; America/New_York | 03-02 00:00", "01-31 23:00, 03-01 14:00", adds},
-		{"0 18 1 * *; UTC | 01-01 07:00 | cancel | 0 6 1 * *; UTC | 02-02 00:00", "02-01 06:00", "drop the firing at 2026-01-01T18"},
-		{"0 18 1 * *; UTC | 01-01 07:00 | cancel | 0 9 1 * *; UTC | 01-02 00:00", "01-01 09:00", ""},
-		{"0 18 1 * *; UTC | 01-01 07:00 | cancel | 01-20 00:00 | 0 6 1 * *; UTC | 02-02 00:00", "02-01 06:00", ""},
-		{"0 6 1 1,4,7,10 *; UTC | 01-01 07:00 | cancel | 0 9 2 * *; UTC | 01-03 00:00", "01-01 06:00, 01-02 09:00", "current month, first at 2026-01-02"},
-		{"0 6 1 * *; UTC | 01-01 07:00 | cancel | 1d | 01-02 12:00", "01-01 06:00, 01-02 07:00", "current month, first at 2026-01-02"},
-		{"10d | 01-11 07:00 | cancel | 0 9 12 * *; UTC | 01-13 00:00", "01-11 00:00, 01-12 09:00", "current interval, first at 2026-01-12"},
-		{"0 6 * * 1-5; UTC | 01-01 07:00 | 0 9 * * *; UTC; 2026-01-01 | 01-01 12:00", "01-01 06:00, 01-01 09:00", "current day, first at 2026-01-01T09"},
-		{"0 6 1,15 * *; UTC | 01-01 07:00 | 0 9 1 * *; UTC | 02-02 00:00", "01-01 06:00, 02-01 09:00", "would add a firing at 2026-01-01"},
-		{"0 6 * * 1-5; UTC | 01-01 07:00 | 0 9 * * 1-4; UTC | 01-05 12:00", "01-01 06:00, 01-05 09:00", "2026-01-0"},
-		{"0 6 1 * *; UTC | 01-01 07:00 | cancel | 0 9 1 1,4,7,10 *; UTC | 04-02 00:00", "01-01 06:00, 04-01 09:00", "would add a firing at 2026-01-01"},
-		{"0 6 1 * *; UTC | 01-01 07:00 | cancel | 0 9 10 1,4,7,10 *; UTC | 01-20 00:00", "01-01 06:00, 01-10 09:00", "current month, first at 2026-01-10"},
+		{"0 6 * * 1-5; UTC | 01-01 07:00 | 0 9 * * 1-5; UTC | 01-02 12:00", "01-01 06:00, 01-02 09:00", "would add a firing at 2026-01-01"},
+		{"0 6 1 * *; UTC | 01-01 07:00 | 0 9 1 1,4,7,10 *; UTC | 04-02 00:00", "01-01 06:00, 04-01 09:00", "would add a firing at 2026-01-01"},
 		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 15 * *; UTC | 02-20 00:00", "01-01 06:00, 02-15 06:00", "add a firing at 2026-01-15"},
 		{"0 6 15 * *; UTC | 01-10 00:00 | 0 6 1 * *; UTC | 02-20 00:00", "01-15 06:00, 02-01 06:00", "drop the firing at 2026-01-15"},
 		{"0 6 * * MON; UTC | 01-06 00:00 | 0 6 * * FRI; UTC | 01-17 00:00", "01-05 06:00, 01-16 06:00", "current week"},
@@ -123,20 +117,31 @@ func TestAnEditChargesEachPeriodOnce(t *testing.T) {
 		{"01-15 00:00 | " + six + " | 02-15 07:00 | " + nine + " | " + newYork + " | 03-02 00:00", "02-01 05:00, 03-01 11:00", ""},
 		{"01-15 00:00 | " + nine + " | 02-01 07:00 | " + evening + " | 02-02 00:00", "02-01 17:00", ""},
 		{"02-01 07:00 | " + six + " | " + nine + " | 02-02 00:00", "02-01 08:00", ""},
-		{"0 23 * * *; America/Los_Angeles | 01-01 20:00 | 0 6 * * *; Asia/Tokyo | 01-02 22:00", "01-01 07:00, 01-01 21:00, 01-02 21:00", ""},
+		{"0 22 * * *; America/New_York | 01-01 04:00 | 0 22 * * *; Europe/Berlin | 0 22 * * *; America/New_York | 01-02 04:00", "01-01 03:00, 01-02 03:00", ""},
+		{"0 6 * * *; UTC | 01-01 07:00 | 0 6 * * *; America/Los_Angeles; 2026-01-02 | 0 7 * * *; America/Los_Angeles | 01-03 00:00", "01-01 06:00, 01-02 15:00", "apply only from 2026-01-02T15"},
+		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 1 1 *; UTC | 08-10 00:00 | 0 9 1 1 *; UTC", "01-01 06:00", ""},
+		{"30d | 02-20 00:00 | 45d | 03-05 00:00 | 30d | 03-20 00:00", "01-31 00:00, 03-17 00:00", ""},
 		{"0 6 * * *; UTC | 01-01 12:00 | 0 6 * * MON-FRI; UTC | 01-05 12:00", "01-01 06:00, 01-02 06:00, 01-05 06:00", ""},
 		{"*/20 * * * *; UTC | 01-01 00:25 | */30 * * * *; UTC | 01-01 01:00", "01-01 00:20, 01-01 00:30, 01-01 01:00", ""},
 		{"30d | 02-20 00:00 | 31d | 03-10 00:00", "01-31 00:00, 03-03 00:00", ""},
 		{"30d; ; 2026-01-01 | 03-05 00:00 | 32d; ; 2026-01-01 | 04-10 00:00", "01-01 00:00, 01-31 00:00, 03-02 00:00, 04-03 00:00", ""},
 
-		// Another frequency and a new start are obeyed, and say what they do.
-		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 1,15 * *; UTC | 01-20 00:00", "01-01 06:00, 01-15 06:00", "first at 2026-01-15"},
-		{"0 6 1,15 * *; UTC | 01-10 00:00 | 0 6 1 * *; UTC | 01-20 00:00", "01-01 06:00", "drop the firing at 2026-01-15"},
-		{"0 6 1 * *; UTC | 01-10 00:00 | 14d | 01-25 00:00", "01-01 06:00, 01-24 00:00", "first at 2026-01-24"},
-		{"1d | 01-02 01:00 | 0 6 * * *; UTC | 01-02 12:00", "01-02 00:00, 01-02 06:00", "first at 2026-01-02T06"},
-		{"30d | 02-01 00:00 | 7d | 02-10 00:00", "01-31 00:00, 02-07 00:00", "first at 2026-02-07"},
-		{"0 6 1 * *; UTC | 01-01 07:00 | 0 9 1 * *; UTC; now | 01-02 00:00", "01-01 06:00, 01-01 09:00", "new start adds a firing at 2026-01-01T09"},
-		{"0 18 1 * *; UTC | 01-01 07:00 | 0 6 1 * *; UTC; now | 02-02 00:00", "02-01 06:00", "drop the firing at 2026-01-01T18"},
+		// A firing is added or dropped only with a new start.
+		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 1,15 * *; UTC | 01-20 00:00", "01-01 06:00", "would add a firing at 2026-01-15T06:00:00Z, so nothing was changed"},
+		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 1,15 * *; UTC; now | 01-20 00:00", "01-01 06:00, 01-15 06:00", "new start adds a firing at 2026-01-15"},
+		{"0 6 1 * *; UTC | 01-10 00:00 | 0 6 1,15 * *; UTC; 2026-01-15T06:00Z | 01-20 00:00", "01-01 06:00, 01-15 06:00", ""},
+		{"0 6 1,15 * *; UTC | 01-10 00:00 | 0 6 1 * *; UTC | 01-20 00:00", "01-01 06:00, 01-15 06:00", "refused"},
+		{"0 6 1,15 * *; UTC | 01-01 07:00 | 0 9 1 * *; UTC | 01-20 00:00", "01-01 06:00, 01-15 06:00", "refused"},
+		{"0 6 * * 1-5; UTC | 01-01 07:00 | 0 9 * * 1-4; UTC | 01-02 12:00", "01-01 06:00, 01-02 06:00", "refused"},
+		{"0 23 * * *; America/Los_Angeles | 01-01 20:00 | 0 6 * * *; Asia/Tokyo | 01-02 22:00", "01-01 07:00, 01-02 07:00", "refused"},
+		{"0 6 1 * *; UTC | 01-10 00:00 | 14d | 01-25 00:00", "01-01 06:00", "refused"},
+		{"1d | 01-02 01:00 | 0 6 * * *; UTC | 01-02 12:00", "01-02 00:00", "refused"},
+		{"30d | 02-01 00:00 | 7d | 02-10 00:00", "01-31 00:00", "refused"},
+		{"30d | 02-01 00:00 | 60d | 03-10 00:00", "01-31 00:00, 03-02 00:00", "refused"},
+		{"0 6 1 * *; UTC | 01-01 07:00 | cancel | 0 6 1 * *; UTC | 02-02 00:00", "01-01 06:00", "was cancelled"},
+		{"0 6 1 * *; UTC | 01-01 07:00 | cancel | 0 9 1 * *; UTC; now | 01-02 00:00", "01-01 06:00, 01-01 09:00", "new start adds a firing at 2026-01-01T09"},
+		{"0 18 1 * *; UTC | 01-01 07:00 | 0 6 1 * *; UTC; now | 02-02 00:00", "02-01 06:00", ""},
+		{"0 9 1-7 * MON; UTC | 01-10 00:00 | 0 9 * * MON#1; UTC | 02-10 00:00", "02-02 09:00", `write "0 9 * * MON#1"`},
 	} {
 		newBilling(t).check(c.steps, c.fired, c.warns)
 	}

@@ -8,8 +8,18 @@ const oneDay = 24 * time.Hour
 type zonedCalendar interface {
 	Calendar
 	Zone() *time.Location
-	Period() string  // after which its times repeat: hour, day, week, month or year
-	Warning() string // about the expression itself
+	Period() string // after which its times repeat: hour, day, week, month or year
+	IsAtMostDaily() bool
+	Ambiguity() string // why a new schedule cannot have the expression; "": it can
+	Warning() string   // about the expression itself
+}
+
+func isAtMostDaily(c Calendar) bool {
+	if zoned, ok := c.(zonedCalendar); ok {
+		return zoned.IsAtMostDaily()
+	}
+	every, _ := c.(interval)
+	return time.Duration(every) >= oneDay
 }
 
 // zoneOf returns UTC for an interval or nil.

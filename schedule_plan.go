@@ -14,7 +14,7 @@ type SchedulePlan struct {
 }
 
 // Plan prepares an operation that is made now. It turns a date in Until, and the date of a move, into
-// moments. parse is like [MemoryOptions].Cron.
+// moments, and chooses the default [CatchUp]. parse is like [MemoryOptions].Cron.
 func (s *Series) Plan(op *ScheduleOp, parse func(expression, timeZone string) (Calendar, error), now time.Time) (p SchedulePlan, err error) {
 	if op.Recurrence.IsZero() {
 		if op.Action == ScheduleMove && op.DueIsDate {
@@ -31,23 +31,47 @@ func (s *Series) Plan(op *ScheduleOp, parse func(expression, timeZone string) (C
 	if op.UntilIsDate {
 		op.Recurrence.Until, op.UntilIsDate = s.untilThrough(op.Recurrence.Until, zoneOf(cron)), false
 	}
+	warnings := make([]string, 2)
+	if cron, ok := cron.(zonedCalendar); ok {
+		if why := cron.Ambiguity(); why != "" && op.Recurrence.Cron != s.Recurrence.Cron {
+			return p, Errorf(ErrInvalid, "the schedule %.128q is ambiguous: %s", op.Key, why)
+		}
+		warnings[1] = cron.Warning()
+	}
+	edit, err := s.editBy(op, op.Recurrence.calendar(cron), parse, now)
+	if err != nil {
+		return p, err
+	}
+	if op.Recurrence.CatchUp == CatchUpDefault {
+		op.Recurrence.CatchUp = defaultCatchUp(edit.after, parse, s, edit.Series)
+	}
 	p.First = s.First(op, cron, now)
 	if err := s.CheckBacklog(op, cron, p.First, now); err != nil {
 		return p, err
 	}
-	if s.isOpen() && !s.startedBy(op) {
+	if s.continuesWith(op) {
 		p.Follows = s.Due
 	}
-	warnings := make([]string, 2)
-	if before, unknown := s.Recurrence.parse(parse); unknown == nil { // an edit can repair a zone that is gone
-		edit := timesEdit{Series: s, op: op, before: s.Recurrence.calendar(before), after: op.Recurrence.calendar(cron), now: now}
-		p.First, warnings[0] = edit.first(p.First)
-	}
-	if cron, ok := cron.(zonedCalendar); ok {
-		warnings[1] = cron.Warning()
+	if !s.ignoresFirst(op, now) {
+		p.First, warnings[0], err = edit.first(p.First)
 	}
 	p.Warning = strings.Join(slices.DeleteFunc(warnings, func(w string) bool { return w == "" }), ". Also, ")
-	return p, nil
+	return p, err
+}
+
+// defaultCatchUp returns the policy of the first earlier setting that is on the same side of daily as c.
+func defaultCatchUp(c Calendar, parse func(expression, timeZone string) (Calendar, error), earlier ...*Series) CatchUp {
+	for _, s := range earlier {
+		cron, err := s.Recurrence.parse(parse)
+		isKept := s.isOpen() || s.State == ScheduleFired
+		if isKept && (err != nil || isAtMostDaily(s.Recurrence.calendar(cron)) == isAtMostDaily(c)) {
+			return s.Recurrence.CatchUp
+		}
+	}
+	if isAtMostDaily(c) {
+		return CatchUpAll
+	}
+	return CatchUpOnce
 }
 
 // untilThrough returns the last moment of a date.

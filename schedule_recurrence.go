@@ -16,17 +16,24 @@ type Recurrence struct {
 // CatchUp says what a schedule does when several occurrences are due, as after an outage.
 type CatchUp uint8
 
-// The values of [CatchUp]. The numbers are stored on disk and sent over the wire.
+// The values of [CatchUp].
 const (
-	CatchUpOnce CatchUp = 0 // one firing for all of them; see [Occurrence].Missed
-	CatchUpAll  CatchUp = 1 // one firing for each, in order
+	// CatchUpDefault is CatchUpAll for a schedule that fires at most daily, and CatchUpOnce for others.
+	// A schedule that is set again keeps its policy, unless its new times cross that line.
+	CatchUpDefault CatchUp = iota
+	CatchUpAll             // one firing for each, in order
+	CatchUpOnce            // one firing for all of them; see [Occurrence].Missed
 )
 
+// String returns "" for [CatchUpDefault], which no stored schedule has.
 func (c CatchUp) String() string {
-	if c == CatchUpAll {
+	switch c {
+	case CatchUpAll:
 		return "all"
+	case CatchUpOnce:
+		return "once"
 	}
-	return "once"
+	return ""
 }
 
 // Calendar has the times of a cron expression. Package cron implements it.
@@ -46,7 +53,7 @@ const cronBytesMax = 256
 //
 // If the key has a pending or failed schedule with the same interval, the new one keeps its due
 // time, so an application can set it each time that it starts. For a start, an end or
-// [CatchUpAll], change the fields of the result's Schedule.
+// a [CatchUp], change the fields of the result's Schedule.
 func ScheduleEvery(key string, interval time.Duration, writes ...Write) Write {
 	return Write{Schedule: &ScheduleOp{Action: ScheduleSet, Key: key, Recurrence: Recurrence{Every: interval}, Writes: writes}}
 }
@@ -62,7 +69,7 @@ func ScheduleCron(key, expression, timeZone string, writes ...Write) Write {
 
 // IsZero reports whether the schedule fires only once.
 func (r Recurrence) IsZero() bool {
-	return r.sameTimes(Recurrence{}) && r.CatchUp == CatchUpOnce && r.Until.IsZero()
+	return r.sameTimes(Recurrence{}) && r.CatchUp == CatchUpDefault && r.Until.IsZero()
 }
 
 // Equal reports whether two recurrences are the same, to the microsecond.
@@ -101,7 +108,7 @@ func (op *ScheduleOp) checkRecurrence() error {
 		return Errorf(ErrInvalid, "the schedule %.128q has the interval %s; it must be at least 1s, in whole microseconds", op.Key, r.Every)
 	case max(len(r.Cron), len(r.TimeZone)) > cronBytesMax:
 		return Errorf(ErrTooLarge, "the cron expression or the time zone of the schedule %.128q has more than %d bytes; shorten it", op.Key, cronBytesMax)
-	case r.CatchUp > CatchUpAll:
+	case r.CatchUp > CatchUpOnce:
 		return Errorf(ErrInvalid, "the schedule %.128q has the unknown catch-up policy %d; use once or all", op.Key, r.CatchUp)
 	case r.end().Year() < 1970 || r.end().Year() > 9999:
 		return Errorf(ErrInvalid, "the schedule %.128q ends in the year %d; use a year from 1970 to 9999", op.Key, r.end().Year())

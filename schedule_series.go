@@ -8,6 +8,11 @@ import "time"
 type Series struct {
 	ScheduleInfo
 	Start time.Time // the timestamp that a setting has last given as its due time
+	SetAt time.Time
+
+	// Edited returns the pending setting that this one has replaced without a new start. That is nil
+	// if there is none, or if this one has since fired or been moved.
+	Edited func() (*Series, error)
 }
 
 const (
@@ -31,6 +36,19 @@ func (s *Series) continuedBy(op *ScheduleOp) bool {
 func (s *Series) startedBy(op *ScheduleOp) bool {
 	repeatsStart := op.In == nil && op.DueFrom(time.Time{}).Equal(s.Start) && !s.continuedBy(op)
 	return op.hasDue() && !repeatsStart
+}
+
+// continuesWith reports whether a setting starts from the schedule's due time.
+func (s *Series) continuesWith(op *ScheduleOp) bool { return s.isOpen() && !s.startedBy(op) }
+
+// ignoresFirst reports whether [Series.DueAfter] keeps the due time, or refuses the setting.
+func (s *Series) ignoresFirst(op *ScheduleOp, now time.Time) bool {
+	return s.continuesWith(op) && (op.Recurrence.sameTimes(s.Recurrence) || !s.Due.After(now))
+}
+
+// IsEditedBy reports whether a setting gets this one as its Edited.
+func (s *Series) IsEditedBy(op *ScheduleOp) bool {
+	return s.State == SchedulePending && !s.startedBy(op)
 }
 
 // StartAfter returns Start as a recurring setting leaves it.
@@ -86,6 +104,21 @@ func (s *Series) CheckBacklog(op *ScheduleOp, cron Calendar, first, now time.Tim
 	return nil
 }
 
+// CheckRevival refuses to bring back a schedule that was stopped, unless the setting says when it starts.
+// Otherwise code that sets its schedules at start-up would undo each cancellation.
+func (s *Series) CheckRevival(op *ScheduleOp, isStreamDeleted bool) error {
+	const remedy = "to start it again, give it a new due time, such as now"
+	switch {
+	case op.Recurrence.IsZero() || s.startedBy(op):
+		return nil
+	case s.State == ScheduleCancelled || s.State == ScheduleSkipped:
+		return Errorf(ErrInvalid, "the recurring schedule %.128q was %s at position %d; %s", op.Key, s.State, s.Position, remedy)
+	case s.isOpen() && isStreamDeleted:
+		return Errorf(ErrInvalid, "a stream of the recurring schedule %.128q was deleted, which stops it; %s", op.Key, remedy)
+	}
+	return nil
+}
+
 // FinishedFor reports whether a setting repeats a schedule that has reached its end. The new schedule
 // then has the state [ScheduleFired] at once.
 func (s *Series) FinishedFor(op *ScheduleOp) bool {
@@ -109,7 +142,7 @@ func (s *Series) DueAfter(op *ScheduleOp, first, now time.Time) (time.Time, erro
 }
 
 func (s *Series) dueAfterSetting(op *ScheduleOp, first, now time.Time) (time.Time, error) {
-	continues := s.isOpen() && !s.startedBy(op)
+	continues := s.continuesWith(op)
 	dropsOverdue := continues && !s.Due.After(now)
 	aboutToFire := s.State == SchedulePending && now.Sub(s.Due) < firesWithin
 	switch {

@@ -66,6 +66,8 @@ func (c *calendar) search(after time.Time) time.Time {
 
 func (c *calendar) Zone() *time.Location { return c.zone }
 
+func (c *calendar) IsAtMostDaily() bool { return c.perDay == 1 }
+
 // Period returns the unit of time after which the times repeat.
 func (c *calendar) Period() string {
 	switch s := c.spec; {

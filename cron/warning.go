@@ -19,26 +19,28 @@ func (c *calendar) Warning() string {
 	return strings.Join(slices.DeleteFunc(warnings, func(w string) bool { return w == "" }), ". Also, ")
 }
 
-// bothDayFieldsWarning says how the day of the month and the weekday combine, since schedulers
-// disagree about it: crontab takes either, unless one begins with *, and Spring takes both.
+// dayFields says how the day of the month and the weekday combine, and whether each selects all days.
+func (c *calendar) dayFields() (bothMustMatch, everyDay, everyWeekday bool) {
+	return (c.spec.Dom|c.spec.Dow)&wildcard != 0, c.spec.Dom&allDays == allDays, c.spec.Dow&allWeekdays == allWeekdays
+}
+
 func (c *calendar) bothDayFieldsWarning() string {
 	fields := strings.Fields(c.expression)
-	if len(fields) <= weekdayField {
+	if bothMustMatch, everyDay, everyWeekday := c.dayFields(); len(fields) <= weekdayField || !bothMustMatch || everyDay || everyWeekday {
+		return ""
+	}
+	return fmt.Sprintf("its cron expression fires only where both the day of the month %s and the weekday %s match, as in a crontab", fields[dayField], fields[weekdayField])
+}
+
+// Ambiguity is for an expression that has both a day of the month and a weekday, about which schedulers
+// disagree: crontab takes either, unless one begins with *, and Spring takes both. It is "" for others.
+func (c *calendar) Ambiguity() string {
+	fields := strings.Fields(c.expression)
+	if bothMustMatch, everyDay, everyWeekday := c.dayFields(); len(fields) <= weekdayField || bothMustMatch || everyDay && everyWeekday {
 		return ""
 	}
 	days, weekdays := fields[dayField], fields[weekdayField]
-	everyDay, everyWeekday := c.spec.Dom&allDays == allDays, c.spec.Dow&allWeekdays == allWeekdays
-	if bothMustMatch := (c.spec.Dom|c.spec.Dow)&wildcard != 0; bothMustMatch {
-		if everyDay || everyWeekday {
-			return ""
-		}
-		return fmt.Sprintf("its cron expression fires only where both the day of the month %s and the weekday %s match, as in a crontab; "+
-			"for the days that match either, write a range in place of the *, such as 1-31/2", days, weekdays)
-	}
-	if everyDay && everyWeekday {
-		return ""
-	}
-	remedy := "if you do not mean that, write * in one of them; a weekday such as FRI#2 is the second Friday"
+	remedy := "write * in one of them, and create a second schedule if you mean either; a weekday such as FRI#2 is the second Friday"
 	isOneWeekday := bits.OnesCount64(c.spec.Dow&allWeekdays) == 1 && !strings.ContainsAny(weekdays, ",-/#")
 	if week := weekOfMonth[days]; week != 0 && isOneWeekday {
 		fields[dayField], fields[weekdayField] = "*", fmt.Sprintf("%s#%d", weekdays, week)

@@ -12,6 +12,10 @@ func warningOf(expression string) string {
 	return must(cron.Parse(expression, "UTC")).(interface{ Warning() string }).Warning()
 }
 
+func ambiguityOf(expression string) string {
+	return must(cron.Parse(expression, "UTC")).(interface{ Ambiguity() string }).Ambiguity()
+}
+
 func TestWarningOfBothDayFields(t *testing.T) {
 	for expression, want := range map[string]string{
 		"0 9 1-7 * MON":     `either the day of the month 1-7 or the weekday MON matches, as in a crontab; for only the day that matches both, write "0 9 * * MON#1"`,
@@ -22,7 +26,7 @@ func TestWarningOfBothDayFields(t *testing.T) {
 		"0 6 L * FRI#L":     "either the day of the month L or the weekday FRI#L",
 		"0 6 1-31 * MON":    "either",
 		"0 6 1 * 0-6":       "either",
-		"0 6 31 * MON":      "second Friday. Also, its cron expression leaves out the months",
+		"0 6 31 * MON":      "second Friday",
 		"0 6 */2 * MON":     "only where both the day of the month */2 and the weekday MON match",
 		"0 6 1 * */2":       "only where both",
 		"0 6 1-31 * 0-6":    "",
@@ -34,7 +38,11 @@ func TestWarningOfBothDayFields(t *testing.T) {
 		"0 9 1 * MON,*":     "",
 		"@weekly":           "",
 	} {
-		if got := warningOf(expression); !strings.Contains(got, want) || want == "" && got != "" {
+		got := ambiguityOf(expression)
+		if strings.HasPrefix(want, "only where") {
+			got = warningOf(expression)
+		}
+		if !strings.Contains(got, want) || want == "" && got+warningOf(expression) != "" {
 			t.Errorf("%q warns %q, want %q", expression, got, want)
 		}
 	}

@@ -100,7 +100,7 @@ func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
 }
 
 func TestSettingARecurringScheduleAgain(t *testing.T) {
-	s := openScheduling(t)
+	s := openSchedulingAt(t, command.Version7) // at which a cancelled one comes back, and one may lose a stream
 	start := s.now.AddDate(0, -1, 0)
 	fee := func(expression string, more ...firn.Write) *command.Append {
 		w := firn.ScheduleCron("fee", expression, "UTC", append(more, dueEvent("a", ""))...)
@@ -192,7 +192,7 @@ func TestZoneOfAnotherLeader(t *testing.T) {
 }
 
 func version6ScheduleVectors(t *testing.T) (made []vector.Vector) {
-	s := openScheduling(t)
+	s := openSchedulingAt(t, command.Version7)
 	hourly := firn.ScheduleCron("k", "@hourly", "UTC", dueEvent("a-1", ""))
 	doomed := firn.ScheduleIn("l", time.Hour, dueEvent("a-1", ""), firn.UnlessHas("a-1", "Due"))
 	hourly.Schedule.ID, doomed.Schedule.ID = firn.ID{1}, firn.ID{2}

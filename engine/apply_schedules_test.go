@@ -28,9 +28,12 @@ type scheduling struct {
 	now time.Time
 }
 
-func openScheduling(t testing.TB) *scheduling {
+func openScheduling(t testing.TB) *scheduling { return openSchedulingAt(t, command.VersionNow) }
+
+func openSchedulingAt(t testing.TB, version uint64) *scheduling {
 	s := &scheduling{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
-	s.Store = newest(enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}, Now: func() time.Time { return s.now }}))
+	s.Store = enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}, Now: func() time.Time { return s.now }})
+	s.Apply(&command.Version{To: version})
 	return s
 }
 

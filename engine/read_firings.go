@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -77,3 +78,23 @@ func (p FiringPicker) End(b *FiringBatch) { p.picker.End(b) }
 
 // Clear frees the memory of the schedules that were read. The picker can be used again.
 func (p FiringPicker) Clear() { p.picker.Clear() }
+
+// OverdueStreams knows which streams have a schedule that is due.
+type OverdueStreams struct {
+	*schedules.Overdue
+	engine *Engine
+}
+
+// NewOverdueStreams returns one that must be cleared after its use.
+func (e *Engine) NewOverdueStreams() OverdueStreams {
+	return OverdueStreams{e.applier.Schedules().NewOverdue(), e}
+}
+
+// Update is [schedules.Overdue.Update].
+func (o OverdueStreams) Update(ctx context.Context, now time.Time, counts func(stream string) bool) error {
+	if err := o.engine.store.Enter(); err != nil {
+		return err
+	}
+	defer o.engine.store.Leave()
+	return o.Overdue.Update(ctx, now, counts)
+}

@@ -185,7 +185,9 @@ func (m *firingModel) change() {
 	if checks := stream(); m.random.IntN(3) == 0 && checks != set.writes {
 		set.checks, writes = checks, append(writes, firn.UnlessHas(checks, "Y"))
 	}
-	m.setAs(user, firn.ScheduleAt(key, set.due, writes...))
+	setting := firn.ScheduleAt(key, set.due, writes...)
+	_, setting.Schedule.RequirePending = m.pending[key]
+	m.setAs(user, setting)
 	m.pending[key] = set
 }
 

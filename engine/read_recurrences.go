@@ -22,20 +22,21 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		repeated, err := r.KeepDates(op)
+		repeated, err := r.KeepReadings(op)
 		if err != nil {
 			return err
 		}
 		plan, err := series.Plan(&op.ScheduleOp, cron.Parse, now)
 		op.First, op.Follows, op.Warning = plan.First, plan.Follows, plan.Warning
-		if repeated {
+		if repeated { // it changes no times, and Apply compares it with what was set
 			op.Warning = warningWithoutEdit(op.ScheduleOp, now)
+			return nil
 		}
 		return err
 	})
 }
 
-// warningWithoutEdit is for an operation that is repeated, and so changes no times.
+// warningWithoutEdit is for an operation that is repeated.
 func warningWithoutEdit(op firn.ScheduleOp, now time.Time) string {
 	op.Recurrence.CatchUp = firn.CatchUpOnce // so that no backlog refuses it
 	plan, err := new(firn.Series).Plan(&op, cron.Parse, now)

@@ -14,7 +14,7 @@ func (o *recurrenceFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&o.every, "every", "", "fire after each interval, such as 90s, 1h or 14d")
 	f.StringVar(&o.cron, "cron", "", "fire at the times of a cron expression, such as '0 6 1 * *', @monthly, or '0 6 30L * *' for the 30th or else the last day")
 	f.StringVar(&o.timeZone, "time-zone", "", "time zone of --cron, such as Europe/Zurich or UTC")
-	f.StringVar(&o.catchUp, "catch-up", "", "after a pause or an outage, fire once for all missed occurrences, or for each: once (default) or all")
+	f.StringVar(&o.catchUp, "catch-up", "", "after a pause or an outage, fire for all missed occurrences, or once: all (default if at most daily) or once")
 	f.StringVar(&o.until, "until", "", "timestamp after which a recurring schedule ends, or its last day in --time-zone")
 }
 

@@ -53,9 +53,9 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 		SuggestFor: []string{"set"},
 		Short:      "Create a schedule, or replace the schedule with the same key",
 		Long: `Create a schedule that appends one event at the due time. With --stdin, the schedule can
-hold several events and conditions, in the line format of firn append. It replaces any
-pending schedule with the same key. If the due time is in the past, the schedule fires
-immediately.
+hold several events and conditions, in the line format of firn append. It replaces a
+pending schedule with the same key, unless that appends to other streams. If the due time
+is in the past, the schedule fires immediately.
 
 With --every or --cron, the schedule recurs until it is cancelled, is skipped or fails.
 --due is then optional, and says when it starts. A date is read in --time-zone.
@@ -95,7 +95,7 @@ See firn docs reference/schedules for the exact rules.`,
 	o.recurrence.add(f)
 	f.StringVar(&event.stream, "stream", "", "stream to append the event to")
 	event.add(c, f)
-	f.BoolVar(&requirePending, "require-pending", false, "fail unless a pending schedule with this key is replaced")
+	f.BoolVar(&requirePending, "require-pending", false, "replace the pending schedule with this key, even one for other streams; fail if there is none")
 	return cmd
 }
 

@@ -168,6 +168,10 @@ const (
 	// Version8 is the version after Version7. Each change that it brings has a name below.
 	Version8 = 8
 
+	// VersionSoundSettings: setting a schedule is refused if it would lose one for other streams, bring
+	// back one that was stopped, or never fire.
+	VersionSoundSettings = Version8
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version7

@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -14,23 +15,27 @@ import (
 //	every      varint, ns; 0 with a cron expression
 //	cron       uvarint length, bytes
 //	time zone  uvarint length, bytes
-//	catch up   1 byte
+//	catch up   1 byte: 0 once, 1 all
 //	until      varint, µs since 1970; the zero time for none
 func AppendRecurrence(dst []byte, r firn.Recurrence) []byte {
 	dst = binary.AppendVarint(dst, int64(r.Every))
 	dst = codec.AppendBytes(codec.AppendBytes(dst, r.Cron), r.TimeZone)
-	return appendTime(append(dst, byte(r.CatchUp)), r.Until)
+	return appendTime(append(dst, byte(slices.Index(CatchUps, r.CatchUp))), r.Until)
 }
+
+// CatchUps has each policy at its number, on disk and on the wire. The leader replaces the default, so
+// that is never stored.
+var CatchUps = []firn.CatchUp{firn.CatchUpOnce, firn.CatchUpAll, firn.CatchUpDefault}
 
 // ReadRecurrence is the inverse of [AppendRecurrence].
 func ReadRecurrence(r *codec.Reader) firn.Recurrence {
-	read := firn.Recurrence{
-		Every: time.Duration(r.Varint()), Cron: string(r.Bytes()), TimeZone: string(r.Bytes()),
-		CatchUp: firn.CatchUp(r.Byte()), Until: readTime(r),
-	}
-	if read.Cron == "" && read.Every < time.Second {
+	read := firn.Recurrence{Every: time.Duration(r.Varint()), Cron: string(r.Bytes()), TimeZone: string(r.Bytes())}
+	policy := int(r.Byte())
+	if policy >= len(CatchUps) || read.Cron == "" && read.Every < time.Second {
 		r.Fail("recurrence")
+		return read
 	}
+	read.CatchUp, read.Until = CatchUps[policy], readTime(r)
 	return read
 }
 

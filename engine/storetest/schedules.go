@@ -34,6 +34,9 @@ func testSchedules(s *tester) {
 	sub("refused", scheduleTester.testRefused)
 	sub("recur", scheduleTester.testRecur)
 	sub("doomed", scheduleTester.testDoomed)
+	sub("default catch-up", scheduleTester.testDefaultCatchUp)
+	sub("key of other streams", scheduleTester.testKeyOfOtherStreams)
+	sub("stays stopped", scheduleTester.testStaysStopped)
 }
 
 func remind(stream string) firn.Write { return firn.To(stream, firn.Any, draft("Reminded")) }

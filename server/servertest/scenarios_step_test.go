@@ -129,9 +129,7 @@ func (s *scenarioSchedule) write() (w firn.Write) {
 		w = firn.ScheduleIn(s.Schedule, 0, events...)
 	}
 	w.Schedule.Due, w.Schedule.In, w.Schedule.Recurrence.Until = s.Due.op.Due, s.Due.op.In, s.Until
-	if s.CatchUp == "all" {
-		w.Schedule.Recurrence.CatchUp = firn.CatchUpAll
-	}
+	w.Schedule.Recurrence.CatchUp = map[string]firn.CatchUp{"all": firn.CatchUpAll, "once": firn.CatchUpOnce}[s.CatchUp]
 	return w
 }
 

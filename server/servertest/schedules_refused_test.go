@@ -15,16 +15,17 @@ import (
 func TestACertainRefusalIsReportedAtCreation(t *testing.T) {
 	b := newBank(t, accountFold)
 	misspelt := firn.To("account-1", firn.Any, firn.Draft{Type: "Debited", Data: []byte(`{"amuont":5}`)})
-	done := b.accepts(
-		firn.ScheduleIn("type", time.Hour, booking("Debit", "account-1", 5)),
-		firn.ScheduleEvery("field", time.Hour, creditOf("account-2", 5), misspelt),
+	b.refuses(firn.ErrInvalid, `does not allow events of type "Debit"`, firn.ScheduleIn("type", time.Hour, booking("Debit", "account-1", 5)))
+	b.refuses(firn.ErrInvalid, "$event.data.amount is missing", firn.ScheduleEvery("field", time.Hour, creditOf("account-2", 5), misspelt))
+	setting := []firn.Write{
+		creditOf("account-1", 1),
 		firn.ScheduleIn("may be covered by then", time.Hour, debitOf("account-1", 5)),
 		firn.ScheduleIn("no constraints", time.Hour, booking("Debit", "other-1", 5)),
-	)
-	for i, want := range []string{`does not allow events of type "Debit"`, "$event.data.amount is missing", "", ""} {
-		if r := done.Schedules[i]; r.State != firn.SchedulePending || !strings.Contains(r.Warning, want) || want == "" && r.Warning != "" {
-			t.Errorf("the result is %+v, want the warning %q", r, want)
-		}
+	}
+	b.accepts(setting...)
+	define(t, b.Client, firn.FoldDefinition, "account", strings.Replace(accountFold, "Debited: .balance -= $event.data.amount", "Debited: fail", 1))
+	if !b.accepts(setting...).Repeated {
+		t.Error("the retry is not recognised")
 	}
 }
 

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -42,9 +43,25 @@ func (c *codec) recurrence(r *firn.Recurrence) {
 	c.delay(&r.Every)
 	c.string(&r.Cron)
 	c.string(&r.TimeZone)
-	anyOf(c, &r.CatchUp)
+	c.catchUp(r)
 	c.time(&r.Until)
 	c.end(outer)
+}
+
+// catchUp is 0 for once, 1 for all, and since version 2, 2 for the default.
+func (c *codec) catchUp(r *firn.Recurrence) {
+	n := uint8(slices.Index(command.CatchUps, r.CatchUp))
+	if r.CatchUp == firn.CatchUpDefault && (c.version < 2 || r.IsZero()) {
+		n = 0
+	}
+	anyOf(c, &n)
+	switch {
+	case !c.reading, n == 0 && r.IsZero():
+	case int(n) < len(command.CatchUps):
+		r.CatchUp = command.CatchUps[n]
+	default:
+		r.CatchUp = firn.CatchUp(n) // which the node refuses
+	}
 }
 
 // dueTime is a time that is rounded up, so that nothing fires early.

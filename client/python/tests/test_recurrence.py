@@ -22,7 +22,8 @@ class Ticked:
 def test_a_handler_reads_the_occurrence_and_does_not_pass_it_on(db: Firn, name: str) -> None:
     stream, end, stop = f"{name}-1", START + timedelta(days=2), threading.Event()
     tick = NewEvent(stream, Ticked(1), metadata={"own": 1})
-    db.append(SetSchedule(name, Every(timedelta(days=1), start=START, until=end), [tick]))
+    daily = Every(timedelta(days=1), start=START, until=end, catch_up="once")
+    db.append(SetSchedule(name, daily, [tick]))
 
     def handler(delivery: firn.Delivery[Ticked]) -> None:
         stop.set()
@@ -45,7 +46,7 @@ def test_a_rule_is_read_back_and_repeated_in_another_context(db: Firn, name: str
     with firn.correlated("first"):
         db.append(setting, command_id=name)
     assert db.append(setting, command_id=name).repeated
-    assert [schedule.recurrence for schedule in db.schedules(prefix=name)] == [rule]
+    assert [schedule.recurrence for schedule in db.schedules(prefix=name)] == [replace(rule, catch_up="all")]
 
 
 def test_a_wrong_rule_is_refused(db: Firn, name: str) -> None:
@@ -81,4 +82,4 @@ def test_dates_and_short_months(db: Firn, name: str) -> None:
     assert db.schedule(name).due.isoformat() == "2999-02-27T21:00:00+00:00"
     db.append(firn.CancelSchedule(name))
     with pytest.warns(firn.FirnWarning, match="is set, but its cron expression leaves out"):
-        db.append(SetSchedule(name, Cron("0 6 30 * *", "UTC"), events))
+        db.append(SetSchedule(name, Cron("0 6 30 * *", "UTC", start="now"), events))

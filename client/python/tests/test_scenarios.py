@@ -42,7 +42,7 @@ def query(source: Any) -> Any:
 
 def timing(change: Any) -> Any:
     until = datetime.fromisoformat(change["until"]) if "until" in change else None
-    series = {"start": change.get("due"), "until": until, "catch_up": change.get("catch_up", "once")}
+    series = {"start": change.get("due"), "until": until, "catch_up": change.get("catch_up")}
     if "cron" in change:
         return firn.Cron(change["cron"], change["time_zone"], **series)
     return firn.Every(parse_duration(change["every"]), **series) if "every" in change else change["due"]

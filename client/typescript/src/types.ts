@@ -105,7 +105,7 @@ export type Recurrence = (
   due?: Date | Duration;
   /** No occurrence is later. A date such as `"2027-03-01"` includes that day in `timeZone`. */
   until?: Date | string;
-  /** The default is "once". */
+  /** By default "all" if it fires at most daily, and else "once". */
   catchUp?: CatchUp;
 };
 

@@ -162,7 +162,41 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 			return nil, err
 		}
 	}
+	if a.isJudgedSound(op, s) {
+		return s, a.judgeSetting(op, s)
+	}
 	return s, nil
+}
+
+// isJudgedSound reports whether an operation must pass judgeSetting.
+func (a *Applier) isJudgedSound(op *command.ScheduleOp, before *Schedule) bool {
+	return op.Action == firn.ScheduleSet && !continues(op, before) && a.log.Version() >= command.VersionSoundSettings
+}
+
+// judgeSetting refuses a setting that would lose another schedule, bring one back, or never fire.
+func (a *Applier) judgeSetting(op *command.ScheduleOp, before *Schedule) error {
+	if before != nil {
+		info, series := before.info(), before.seriesFor(op)
+		if err := info.CheckReplacement(&op.ScheduleOp, streamsOf(op.Writes)); err != nil {
+			return err
+		}
+		_, deletedAt, err := a.deletedSinceSet(before, op.Writes)
+		if err != nil {
+			return err
+		}
+		if err := series.CheckRevival(&op.ScheduleOp, deletedAt > 0); err != nil {
+			return err
+		}
+	}
+	stop, err := a.findStop(op.Writes, a.log.FirstVisibleMatch)
+	if err != nil {
+		return err
+	}
+	d, err := a.findDoom(&Schedule{Stop: stop}, op.Writes, nil)
+	if err == nil && d.Cause != doomNone {
+		return firn.ScheduleDoomed(op.Key, d.explain(op.Writes))
+	}
+	return err
 }
 
 // applyOp returns the latest schedule of the key after the operation, or nil.

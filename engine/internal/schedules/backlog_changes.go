@@ -14,7 +14,7 @@ type change struct {
 // changesMax is how many changes are kept for a backlog. After more, it reads all schedules again.
 const changesMax = 1 << 16
 
-// watch collects the changes for one [Backlog]. Queue.mu guards it.
+// watch collects the changes for one [Backlog] or [Overdue]. Queue.mu guards it.
 type watch struct {
 	below   []byte // other keys do not concern it
 	changes []change

@@ -32,8 +32,7 @@ func (d doom) explain(writes []command.Write) string {
 	return ""
 }
 
-// findDoom is called after the append that has set s, whose other writes are appended. It needs no
-// search: the setting has looked at all events before these.
+// findDoom needs no search: s.Stop accounts for all events but those that were just appended.
 func (a *Applier) findDoom(s *Schedule, writes, appended []command.Write) (doom, error) {
 	if s.Stop.Since > 0 {
 		return doom{doomMatch, s.Stop.Condition, s.Stop.Event}, nil

@@ -1,6 +1,7 @@
 package schedules
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -44,15 +45,39 @@ func (s *Schedule) seriesFor(op *command.ScheduleOp) firn.Series {
 	}
 	isShared := func(stream string) bool { return contains(s.Streams, stream) }
 	if s.open() || slices.ContainsFunc(streamsOf(op.Writes), isShared) {
-		return firn.Series{ScheduleInfo: s.info(), Start: s.Start}
+		return s.series()
 	}
 	return firn.Series{}
+}
+
+func (s *Schedule) series() firn.Series {
+	return firn.Series{ScheduleInfo: s.info(), Start: s.Start, SetAt: record.Time(s.Time)}
 }
 
 // Series returns the recurring schedule that a setting succeeds.
 func (r *Reader) Series(op *command.ScheduleOp) (firn.Series, error) {
 	s, err := r.Latest(op.StoredKey())
-	return s.seriesFor(op), err
+	series := s.seriesFor(op)
+	series.Edited = func() (*firn.Series, error) { return r.edited(s) }
+	return series, err
+}
+
+// edited is [firn.Series].Edited.
+func (r *Reader) edited(s *Schedule) (*firn.Series, error) {
+	if s.Moved != s.Set || s.FirstSet > 0 {
+		return nil, nil
+	}
+	older, err := r.setAt(s.Key, s.Previous)
+	if !older.recurs() || older.Ended != s.Set || !older.Start.Equal(s.Start) {
+		return nil, err
+	}
+	made, err := load(r, receiptKey(s.ID), readReceipt)
+	if made == nil || made.Given.Kind == givenDuration {
+		return nil, err
+	}
+	series := older.series()
+	series.Edited = func() (*firn.Series, error) { return r.edited(older) }
+	return &series, nil
 }
 
 // dueOf returns the due time that an operation gives its schedule, or why it is refused.
@@ -69,9 +94,9 @@ func (a *Applier) dueOf(op *command.ScheduleOp, before *Schedule) (time.Time, er
 	return due, err
 }
 
-// KeepDates gives an operation that was made before the moments that its dates had then. Firn 0.5
-// read them in UTC, and the schedule's zone may have changed since.
-func (r *Reader) KeepDates(op *command.ScheduleOp) (repeated bool, _ error) {
+// KeepReadings gives an operation that was made before what its dates and its default policy meant then.
+// Firn 0.5 read dates in UTC, and the schedule may have changed since.
+func (r *Reader) KeepReadings(op *command.ScheduleOp) (repeated bool, _ error) {
 	const offsetMax = 15 * time.Hour
 	made, err := load(r, receiptKey(op.ID), readReceipt)
 	if made == nil {
@@ -84,6 +109,9 @@ func (r *Reader) KeepDates(op *command.ScheduleOp) (repeated bool, _ error) {
 	s, err := r.setAt(made.Key, made.Set)
 	if s != nil && s.Recurrence.Until.Equal(op.Recurrence.Until) {
 		op.UntilIsDate = false
+	}
+	if !op.Recurrence.IsZero() {
+		op.Recurrence.CatchUp = cmp.Or(op.Recurrence.CatchUp, cmp.Or(s, new(Schedule)).Recurrence.CatchUp, firn.CatchUpOnce)
 	}
 	return true, err
 }

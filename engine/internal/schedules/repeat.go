@@ -78,7 +78,9 @@ func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule,
 	if op.Action != firn.ScheduleSet {
 		return true, nil
 	}
-	if !s.Recurrence.Equal(op.Recurrence) {
+	rule := op.Recurrence
+	rule.CatchUp = cmp.Or(rule.CatchUp, s.Recurrence.CatchUp) // an operation that is not proposed may have the default
+	if !s.Recurrence.Equal(rule) {
 		return false, nil
 	}
 	if ok, err := intact(s); !ok {

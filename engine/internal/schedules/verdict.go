@@ -43,7 +43,7 @@ func (a *Applier) beginWatch(s *Schedule, op *command.ScheduleOp, before *Schedu
 	if continues(op, before) {
 		s.FirstSet, s.Stop = before.watchedFrom(), before.Stop
 	}
-	if s.Stop.Since == 0 {
+	if s.Stop.Since == 0 && !a.isJudgedSound(op, before) { // that has found no match
 		s.Stop, err = a.findStop(op.Writes, a.log.FirstVisibleMatch)
 	}
 	return err

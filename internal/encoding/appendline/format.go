@@ -90,7 +90,9 @@ func formatRecurrence(o *jsonline.Object, op *firn.ScheduleOp) {
 		o.String("cron", r.Cron)
 		o.String("time_zone", r.TimeZone)
 	}
-	o.String("catch_up", r.CatchUp.String())
+	if r.CatchUp != firn.CatchUpDefault {
+		o.String("catch_up", r.CatchUp.String())
+	}
 	if !r.Until.IsZero() {
 		o.String("until", times.FormatUntil(op))
 	}

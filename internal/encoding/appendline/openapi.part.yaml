@@ -119,4 +119,4 @@ components:
     CatchUp:
       type: string
       enum: [once, all]
-      description: "When several occurrences are due, `once` (the default) fires once for all of them, and `all` for each. The field `$occurrence` of an event's metadata has `due`, `missed` and `first_due`"
+      description: "When several occurrences are due, `once` fires once for all of them, and `all` for each. A new schedule that fires at most daily has `all` by default, and others have `once`. The field `$occurrence` of an event's metadata has `due`, `missed` and `first_due`"

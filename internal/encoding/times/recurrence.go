@@ -33,7 +33,7 @@ func FormatEvery(every time.Duration) (text string) {
 
 // ParseCatchUp reads the name of a catch-up policy.
 func ParseCatchUp(name, text string) (firn.CatchUp, error) {
-	for c := range firn.CatchUpAll + 1 {
+	for _, c := range []firn.CatchUp{firn.CatchUpOnce, firn.CatchUpAll} {
 		if text == c.String() {
 			return c, nil
 		}

@@ -43,6 +43,8 @@ type Definitions interface {
 // Log is the part of [replication.Node] that a checker needs.
 type Log interface {
 	Leadership() (term uint64, changed <-chan struct{}, err error)
+	ReadIndex(ctx context.Context) error
+	AgreedTime() (now time.Time, trusted bool)
 	Propose(ctx context.Context, item []byte) (command.Result, error)
 	ProposeThen(ctx context.Context, item []byte, done func(command.Result, error))
 	ProposeTogether(all []replication.Proposal)
@@ -76,6 +78,7 @@ type Checker struct {
 	running   sync.WaitGroup
 	slowSlots cores.Slots // limit the copies of states that slow evaluations make
 	toLoad    chan func() // received by the goroutines that have ended a load
+	deadlines deadlines
 
 	mu           sync.Mutex
 	streams      map[string]*stream
@@ -98,6 +101,7 @@ func New(o Options) *Checker {
 	}
 	c := &Checker{o: o, streams: map[string]*stream{}, packed: newPackedStates(o.StateBytes / 4 * 3), toLoad: make(chan func())}
 	c.requestBytes, c.loads, c.slowSlots = fair.NewBudget(requestBytesMax), fair.NewBudget(loadsMax), cores.NewSlots(slowRoundsMax)
+	c.deadlines = deadlines{overdue: o.Engine.NewOverdueStreams(), waiting: map[*stream][]*request{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -112,12 +116,14 @@ func (c *Checker) Close() {
 	c.mu.Unlock()
 	answerAll(waiting)
 	c.running.Wait()
+	c.deadlines.overdue.Clear()
 }
 
 // ProposeThen is [replication.Node.ProposeThen] for an append. If its category has just got
 // constraints the result may be [command.ErrUnchecked], and the caller proposes it again.
 //
-// Appends to one stream keep their order. One to several streams is overtaken while it waits for a load.
+// Appends to one stream keep their order. One to several streams is overtaken while it waits for a load
+// or a schedule.
 func (c *Checker) ProposeThen(ctx context.Context, item command.Item, done func(command.Result, error)) {
 	if protections, _ := c.o.Engine.Protections(); !covers(protections, command.WritesOf(item)) {
 		c.o.Log.ProposeThen(ctx, command.AppendItem(nil, item), done)

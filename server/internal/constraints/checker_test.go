@@ -80,6 +80,10 @@ func (l *leader) define(body string) {
 
 func (l *leader) Leadership() (uint64, <-chan struct{}, error) { return 1, nil, nil }
 
+func (l *leader) ReadIndex(context.Context) error { return nil }
+
+func (l *leader) AgreedTime() (time.Time, bool) { return time.Now(), true }
+
 func (l *leader) Propose(_ context.Context, item []byte) (command.Result, error) {
 	parsed, err := command.ParseItem(item)
 	if err != nil {

@@ -4,7 +4,7 @@
 // It works like a group commit:
 //
 //  1. A request waits in the queue of each of its streams that has constraints (queue.go). States
-//     that are not in memory are loaded meanwhile (load.go).
+//     that are not in memory are loaded meanwhile (load.go). Overdue schedules go first (deadlines.go).
 //  2. A round takes the requests that are first in all their queues, one after the other (round.go).
 //     It evaluates each on the states that those before it would leave (evaluate.go), and proposes
 //     them together, each as a [command.Checked]. A stream is in one round at a time. Users take turns

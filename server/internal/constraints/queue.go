@@ -56,6 +56,8 @@ func (c *Checker) admit(r *request) (queued bool) {
 		c.findStreams(r)
 	}
 	if !r.settled {
+		c.deadlines.arrivals++
+		r.arrival = c.deadlines.arrivals
 		c.requestBytes.Take(r.party, r.bytes)
 		c.pushBack(r)
 	}
@@ -212,10 +214,11 @@ func (c *Checker) takeAllWaiting() (all []*request) {
 		for p := s.first; p != nil; p = p.next {
 			take(p.request)
 		}
-		for _, r := range s.parked {
+		for _, r := range slices.Concat(s.parked, c.deadlines.waiting[s]) {
 			take(r)
 		}
 		s.first, s.last, s.parked = nil, nil, nil
 	}
+	clear(c.deadlines.waiting)
 	return all
 }

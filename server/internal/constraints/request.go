@@ -28,12 +28,13 @@ type request struct {
 	done     func(command.Result, error)
 
 	// Guarded by Checker.mu.
+	arrival      uint64             // see [deadlines]
 	protections  engine.Protections // by which its streams were chosen
 	places       []place            // one for each of these streams
 	slow         bool               // it is evaluated in a round of its own, as each Fire is
 	maybeApplied bool               // it is in a round, or its answer is under way
 	outdated     int                // how often, although it built on no other request
-	isHeld       bool               // it waits for the index of unique values
+	isHeld       bool               // see [Checker.hold]
 	ending       *ending            // it has waited in vain
 
 	// Belong to its round, then to whoever answers.

@@ -96,7 +96,7 @@ func (c *Checker) charge(r *round) {
 }
 
 // take adds the next request that is ready to a round, and returns it or nil. On the way it parks
-// those that lack a state, starts slow ones, and collects those that have failed.
+// those that lack a state or must follow a schedule, starts slow ones, and collects those that have failed.
 func (c *Checker) take(r *round) (next *request, failed []*request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -109,7 +109,13 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 		if next = c.nextReady(r); next == nil {
 			return nil, failed
 		}
+		if c.deadlines.needsLook(next, r) {
+			c.markReady(next.places[0].stream)
+			c.lookAtSchedules(r)
+			continue
+		}
 		c.pop(next)
+		late := c.deadlines.lateStream(next)
 		unloaded := slices.IndexFunc(next.places, func(p place) bool { return !p.stream.isLoaded(r.definitions) })
 		switch {
 		case next.ending != nil:
@@ -122,6 +128,10 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			c.pushFront([]*request{next})
 		case unloaded >= 0:
 			c.park(next, next.places[unloaded].stream, r.definitions)
+		case c.deadlines.err != nil && !next.isFire:
+			next.fail(c.deadlines.err)
+		case late != nil:
+			c.awaitDeadline(next, late)
 		case next.isSlow():
 			own := &round{definitions: r.definitions, defined: r.defined, hasSlowStream: next.hasSlowStream()}
 			own.add(next)
@@ -205,7 +215,7 @@ func (c *Checker) countProposed(cost roundCost, sign int) {
 // finish releases a round's streams, and answers the requests that need no further round.
 func (c *Checker) finish(r *round) {
 	var again []*request
-	settled := r.requests[:0]
+	settled, isFire := r.requests[:0], r.requests[0].isFire
 	c.mu.Lock()
 	c.countProposed(r.cost, -1)
 	for _, next := range r.requests {
@@ -223,9 +233,12 @@ func (c *Checker) finish(r *round) {
 		} else {
 			next.maybeApplied, again = false, append(again, next)
 			if next.mustWait {
-				c.hold(next)
+				c.hold(next, c.awaitIndex)
 			}
 		}
+	}
+	if isFire {
+		c.wakeForDeadlines()
 	}
 	c.pushFront(again)
 	c.startBuilding()

@@ -98,12 +98,15 @@ func (c *Checker) endReservations(r *request) {
 	}
 }
 
-// hold lets a request wait for the index. It stays first in its queues, so that no later append to its
-// streams overtakes it. It needs Checker.mu.
-func (c *Checker) hold(r *request) {
+// hold lets a request wait. It stays first in its queues, so that no later append to its streams
+// overtakes it. wait returns nil if the request is to be evaluated again. hold needs Checker.mu.
+func (c *Checker) hold(r *request, wait func(context.Context, *request) *ending) {
 	r.mustWait, r.isHeld = false, true
 	c.running.Go(func() {
-		ending := c.awaitIndex(r)
+		ctx, cancel := context.WithCancel(r.ctx)
+		defer cancel()
+		defer context.AfterFunc(c.ctx, cancel)()
+		ending := wait(ctx, r)
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		r.isHeld, r.ending = false, ending
@@ -120,10 +123,7 @@ type ending struct {
 }
 
 // awaitIndex returns nil if the request is to be evaluated again.
-func (c *Checker) awaitIndex(r *request) *ending {
-	ctx, cancel := context.WithCancel(r.ctx)
-	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)()
+func (c *Checker) awaitIndex(ctx context.Context, r *request) *ending {
 	w := r.claiming
 	limited, stop := context.WithDeadline(ctx, w.deadline)
 	defer stop()

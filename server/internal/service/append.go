@@ -161,7 +161,7 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 	}
 	events, err = s.checkAppend(ctx, writes)
 	if err == nil && command.HasSchedules(writes) {
-		s.warnOfRefusals(ctx, actor, writes)
+		err = s.foreseeRefusals(ctx, actor, writes)
 	}
 	if err == nil {
 		writes, err = s.withoutErased(ctx, writes)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -68,11 +67,11 @@ func (e *constrainedEvent) refusedBy(why *snapshot.Refusal) *firn.ConstraintErro
 	return &firn.ConstraintError{Name: why.Constraint, Fold: e.fold.Name(), Stream: e.Stream, Index: e.index}
 }
 
-// warnOfRefusals adds a warning to each setting whose events a fold refuses in every state.
-func (s *Service) warnOfRefusals(ctx context.Context, actor string, writes []command.Write) {
+// foreseeRefusals returns an error for a new setting whose events a fold refuses in every state.
+func (s *Service) foreseeRefusals(ctx context.Context, actor string, writes []command.Write) error {
 	r, err := s.current()
 	if err != nil {
-		return
+		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, foresightTimeMax)
 	defer cancel()
@@ -85,21 +84,24 @@ func (s *Service) warnOfRefusals(ctx context.Context, actor string, writes []com
 		}
 		scheduled, err := command.DecodeScheduled(op.Writes)
 		if err != nil || ctx.Err() != nil {
-			return
+			return err
 		}
 		for e := range sh.constrainedEvents(ctx, firing{actor, scheduled, cmp.Or(op.First, op.DueFrom(now)), !op.Recurrence.IsZero()}) {
 			why := e.fold.CertainRefusal(ctx, &e.Event)
 			if why == nil {
 				continue
 			}
-			warning := fmt.Sprintf("it will fail when it is due: %s refuses its %.64q event for the stream %q in any state; correct the event or the fold", e.refusedBy(why).Refuser(), e.Type, e.Stream)
-			if why.Cause != nil && s.mayRead(r, actor, e.Stream) {
-				warning += ". Cause: " + why.Cause.Error()
+			if _, repeated, err := r.Engine.ScheduleReceipt(op.ID); repeated || err != nil {
+				return err
 			}
-			op.Warning = strings.TrimPrefix(op.Warning+". Also, "+warning, ". Also, ")
-			break
+			reason := fmt.Sprintf("%s refuses its %.64q event for the stream %q in any state; correct the event or the fold", e.refusedBy(why).Refuser(), e.Type, e.Stream)
+			if why.Cause != nil && s.mayRead(r, actor, e.Stream) {
+				reason += ". Cause: " + why.Cause.Error()
+			}
+			return firn.ScheduleDoomed(op.Key, reason)
 		}
 	}
+	return nil
 }
 
 // withScheduleWarnings returns the results of an append with the warnings that were found before it was proposed.

@@ -65,6 +65,12 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 
 // planRecurrence completes an operation with what Apply cannot compute.
 func planRecurrence(r *Replica, op *command.ScheduleOp) error {
+	if op.Recurrence.IsZero() && !op.DueIsDate {
+		return nil
+	}
+	if _, _, err := r.Log.Leadership(); err != nil { // another node may not know the latest setting
+		return err
+	}
 	now, _ := r.Log.AgreedTime() // the log refuses the entry if the clock is off
 	return r.Engine.PlanRecurrence(op, now)
 }

@@ -14,7 +14,8 @@ Due = datetime | date | timedelta | str
 class _Series:
     start: Due | None = None  # without it, setting the same rule again keeps the next due time
     until: datetime | date | None = None  # no occurrence is later; a date includes its day
-    catch_up: Literal["once", "all"] = "once"  # one firing for all missed occurrences, or one for each
+    # One firing for all missed occurrences, or one for each. By default "all" if it fires at most daily.
+    catch_up: Literal["once", "all"] | None = None
 
 
 @dataclass(frozen=True)

@@ -112,7 +112,7 @@ public final class PartEncoder {
         .put("time_zone", rule.timeZone())
         .put("due", rule.start() == null ? null : rule.start().text())
         .put("until", rule.until() == null ? null : Params.time(rule.until()))
-        .put("catch_up", Enums.format(rule.catchUp()))
+        .put("catch_up", rule.catchUp() == null ? null : Enums.format(rule.catchUp()))
         .build();
   }
 }

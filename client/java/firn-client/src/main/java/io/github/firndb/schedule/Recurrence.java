@@ -16,11 +16,10 @@ public record Recurrence(
     @Nullable String timeZone,
     @Nullable Due start,
     @Nullable Instant until,
-    CatchUp catchUp)
+    @Nullable CatchUp catchUp)
     implements Timing {
   /** Requires exactly one kind of rule. */
   public Recurrence {
-    requireNonNull(catchUp, "catchUp");
     if ((interval == null) == (cron == null)) {
       throw new IllegalArgumentException(
           "the recurrence has no rule, or two; pass either an interval or a cron expression");
@@ -29,13 +28,13 @@ public record Recurrence(
 
   /** Fires after each interval of at least a second. */
   public static Recurrence every(Duration interval) {
-    return new Recurrence(interval, null, null, null, null, CatchUp.ONCE);
+    return new Recurrence(interval, null, null, null, null, null);
   }
 
   /** Fires by five cron fields, such as {@code 0 6 1 * *}, in UTC or the zone of a region. */
   public static Recurrence cron(String expression, ZoneId zone) {
     String name = zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
-    return new Recurrence(null, expression, name, null, null, CatchUp.ONCE);
+    return new Recurrence(null, expression, name, null, null, null);
   }
 
   /** Returns a copy with a start. Without one, setting a rule again keeps its next due time. */
@@ -49,8 +48,9 @@ public record Recurrence(
         interval, cron, timeZone, start, until.truncatedTo(ChronoUnit.MICROS), catchUp);
   }
 
-  /** Returns a copy with this policy instead of {@link CatchUp#ONCE}. */
+  /** Returns a copy with a policy. The default is {@link CatchUp#ALL} if it fires at most daily. */
   public Recurrence catchUp(CatchUp catchUp) {
+    requireNonNull(catchUp, "catchUp");
     return new Recurrence(interval, cron, timeZone, start, until, catchUp);
   }
 }

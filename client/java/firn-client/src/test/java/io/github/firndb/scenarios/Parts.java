@@ -66,7 +66,7 @@ final class Parts {
     Recurrence rule =
         in.has("every")
             ? Recurrence.every(in.duration("every"))
-            : new Recurrence(null, in.text("cron"), in.text("time_zone"), null, null, CatchUp.ONCE);
+            : new Recurrence(null, in.text("cron"), in.text("time_zone"), null, null, null);
     rule = in.has("due") ? rule.startingAt(Due.parse(in.text("due"))) : rule;
     rule = in.has("until") ? rule.until(in.get("until").asInstant()) : rule;
     return in.has("catch_up")

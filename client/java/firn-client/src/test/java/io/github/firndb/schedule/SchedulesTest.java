@@ -32,11 +32,12 @@ class SchedulesTest {
   void rulesAreReadBack() {
     for (Recurrence rule :
         List.of(
-            Recurrence.every(Duration.parse("P1DT2H3M0.25S")).until(FAR),
+            Recurrence.every(Duration.parse("P1DT2H3M0.25S")).until(FAR).catchUp(CatchUp.ONCE),
             Recurrence.cron("0 6 1 * *", ZoneOffset.UTC).catchUp(CatchUp.ALL),
-            Recurrence.cron("0 6 1 * *", ZoneId.of("Europe/Zurich")))) {
-      firn.append(SetSchedule.of("rule", rule, EVENT));
-      assertThat(firn.schedules().get("rule").recurrence()).isEqualTo(rule);
+            Recurrence.cron("0 6 1 * *", ZoneId.of("Europe/Zurich")).catchUp(CatchUp.ONCE))) {
+      String key = "rule/" + rule.timeZone();
+      firn.append(SetSchedule.of(key, rule, EVENT));
+      assertThat(firn.schedules().get(key).recurrence()).isEqualTo(rule);
     }
   }
 

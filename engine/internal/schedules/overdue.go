@@ -1,0 +1,131 @@
+package schedules
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn/engine/record"
+)
+
+// Overdue knows which streams have a pending schedule whose time has come. While none is due it costs
+// one comparison. Otherwise it reads each due schedule once, and follows their changes. It is not safe
+// for concurrent use.
+type Overdue struct {
+	queue *Queue
+	watch *watch // nil: it has read nothing
+
+	next    []byte              // it has the schedules that are due and have a lower o key
+	streams map[string][]string // of those schedules, by o key
+	counts  map[string]int      // of those schedules, by stream
+}
+
+// NewOverdue returns an empty Overdue, which must be cleared after its use.
+func (q *Queue) NewOverdue() *Overdue { return &Overdue{queue: q} }
+
+// Clear frees its memory. It can be used again.
+func (o *Overdue) Clear() {
+	if o.watch != nil {
+		o.queue.endWatch(o.watch)
+		*o = Overdue{queue: o.queue}
+	}
+}
+
+// Has reports whether a schedule for a stream was due at the last update.
+func (o *Overdue) Has(stream string) bool { return o.counts[stream] > 0 }
+
+// IsPaused reports whether schedules are paused.
+func (o *Overdue) IsPaused() bool {
+	o.queue.mu.Lock()
+	defer o.queue.mu.Unlock()
+	return o.queue.totals.Paused
+}
+
+// Update reads what has changed or become due. It keeps only the streams that count. If those are
+// others than before, it must be cleared first.
+func (o *Overdue) Update(ctx context.Context, now time.Time, counts func(stream string) bool) error {
+	changes, complete := o.queue.takeChanges(o.watch)
+	if !isDue(o.queue.begin(), now) {
+		o.Clear()
+		return nil
+	}
+	if !complete {
+		o.Clear()
+		o.watch, changes = o.queue.beginWatch(), nil
+		o.next, o.streams, o.counts = o.queue.begin(), map[string][]string{}, map[string]int{}
+	}
+	if len(changes) == 0 && !isDue(o.next, now) {
+		return nil
+	}
+	err := Read(o.queue.db, func(r *Reader) error {
+		for _, c := range changes {
+			if err := o.apply(r, c, now, counts); err != nil {
+				return err
+			}
+		}
+		next, err := r.scan(o.next, pendingEnd, func(key, _ []byte) error {
+			if !isDue(key, now) {
+				return errEnough
+			}
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return o.add(r, key, counts)
+		})
+		if o.next = next; next == nil {
+			o.next = pendingEnd
+		}
+		return err
+	})
+	if err != nil {
+		o.Clear()
+	}
+	return err
+}
+
+func (o *Overdue) apply(r *Reader, c change, now time.Time, counts func(string) bool) error {
+	switch {
+	case !c.added:
+		o.remove(c.key)
+	case isDue(c.key, now):
+		return o.add(r, c.key, counts)
+	default:
+		o.next = lower(o.next, c.key)
+	}
+	return nil
+}
+
+func (o *Overdue) add(r *Reader, key []byte, counts func(string) bool) error {
+	o.remove(key)
+	s, err := r.Latest(string(key[orderBytes:]))
+	if err != nil || !s.pending() || !bytes.Equal(s.orderKey(), key) {
+		return err // a later change follows
+	}
+	streams := slices.DeleteFunc(s.Streams, func(stream string) bool { return !counts(stream) })
+	for _, stream := range streams {
+		o.counts[stream]++
+	}
+	if len(streams) > 0 {
+		o.streams[string(key)] = streams
+	}
+	return nil
+}
+
+func (o *Overdue) remove(key []byte) {
+	for _, stream := range o.streams[string(key)] {
+		if o.counts[stream]--; o.counts[stream] == 0 {
+			delete(o.counts, stream)
+		}
+	}
+	delete(o.streams, string(key))
+}
+
+// isDue reports whether a pending schedule at an o key, or at a bound of these keys, would be due.
+func isDue(key []byte, now time.Time) bool {
+	if len(key) < orderBytes {
+		return bytes.Compare(key, pendingEnd) < 0
+	}
+	return binary.BigEndian.Uint64(key[orderBytes-8:]) <= dueRank(record.Micros(now))
+}

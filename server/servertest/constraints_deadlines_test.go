@@ -1,0 +1,86 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
+)
+
+const windowFold = `fold: account
+category: account
+initial: {open: true, balance: 0}
+on:
+  Credited: .balance += $event.data.amount
+  Debited: .balance -= $event.data.amount
+  Noted: .open = false
+constraints:
+  window: $before.open
+  no-overdraft: .balance >= 0
+`
+
+func windowEnds(account string, in time.Duration) firn.Write {
+	return firn.ScheduleIn("window/"+account, in, booking("Noted", account, 0))
+}
+
+func TestNoAppendOvertakesADeadline(t *testing.T) {
+	b := newBank(t, windowFold)
+	var callers sync.WaitGroup
+	for caller := range 8 {
+		callers.Go(func() {
+			for i := range 25 {
+				account := fmt.Sprintf("account-%d-%d", caller, i)
+				_, err := b.Append(t.Context(), creditOf(account, 1), windowEnds(account, 0))
+				if err == nil {
+					_, err = b.Append(t.Context(), creditOf(account, 1), firn.CancelSchedule("window/"+account))
+				}
+				if !errors.As(err, new(*firn.ConstraintError)) {
+					t.Errorf("the append to %s after its deadline has ended with %v", account, err)
+				}
+			}
+		})
+	}
+	callers.Wait()
+}
+
+func TestOverdueDeadlinesUnderAPause(t *testing.T) {
+	t.Parallel()
+	b := bankOn(t, calm(t), windowFold)
+	b.accepts(firn.ScheduleIn("failed", 0, debitOf("account-5", 1)))
+	b.awaitSchedule("failed")
+	if err := b.PauseSchedules(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	early := creditOf("account-1", 1)
+	b.accepts(early)
+	b.accepts(windowEnds("account-1", 0), windowEnds("account-2", time.Hour), windowEnds("account-3", 0), windowEnds("account-4", 0), windowEnds("plain-1", 0))
+	refuses := func(writes ...firn.Write) {
+		t.Helper()
+		b.refuses(firn.ErrUnavailable, "firn schedule resume", writes...)
+	}
+	refuses(creditOf("account-1", 1))
+	refuses(creditOf("account-2", 1), creditOf("account-1", 1))
+	if !b.accepts(early).Repeated {
+		t.Error("the retry of an append from before the deadline is not recognised")
+	}
+	b.accepts(creditOf("account-2", 1), creditOf("account-5", 1), creditOf("plain-1", 1))
+
+	b.accepts(firn.RescheduleIn("window/account-2", 0), firn.RescheduleIn("window/account-3", time.Hour), firn.CancelSchedule("window/account-4"))
+	refuses(creditOf("account-2", 1))
+	b.accepts(creditOf("account-3", 1), creditOf("account-4", 1))
+
+	next := fmt.Sprint("n", (b.cluster.AwaitLeader()+1)%3+1)
+	testenv.Await(t, next+" leads", func() bool { return b.Transfer(t.Context(), next) == nil })
+	b.accepts(creditOf("account-3", 1))
+	refuses(creditOf("account-1", 1))
+	if err := b.ResumeSchedules(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	b.refuses(firn.ErrInvalid, "the constraint window", creditOf("account-1", 1))
+}
