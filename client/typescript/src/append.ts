@@ -1,9 +1,12 @@
+import { checked, list } from "./arguments.js";
 import { type Cause, causeIds } from "./cause.js";
 import { warnOfTypes } from "./check-types.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
+import { parseJson, stringifyJson } from "./json.js";
 import type { CommandMark } from "./mark.js";
+import { fieldsOf } from "./options.js";
 import { type Body, sendWithCause, streamByStream } from "./repeat.js";
 import type { Session } from "./session.js";
 import { formatDue, formatDuration } from "./time.js";
@@ -15,6 +18,7 @@ import type {
   EventShape,
   Expectation,
   NewEvent,
+  Recorded,
   RecurringSchedule,
   ScheduleChange,
   Write,
@@ -38,7 +42,6 @@ export interface Target {
 interface Defaults {
   stream: string | undefined;
   declared: Events<EventShape> | undefined;
-  trace: TraceContext | undefined;
 }
 
 export async function append(
@@ -49,10 +52,16 @@ export async function append(
 ): Promise<Appended> {
   const { events: declared, tracing } = session;
   const call = { signal, timeout };
-  const events = writes.filter(isEvent);
-  const about = { stream: events[0]?.stream ?? stream, events: events.length };
+  const body = encode(writes, { stream, declared }, expect);
+  const about = {
+    stream: (body.events[0]?.stream as string) ?? stream,
+    events: body.events.length,
+  };
   return tracing.append(about, async (trace) => {
-    const body = await encode(writes, { stream, declared, trace }, expect, commandId);
+    if (trace) addTrace(body, trace);
+    if (commandId !== undefined) await deriveIds(body, await commandUuid(commandId));
+    for (const event of body.events) event.id ??= newId();
+    for (const change of body.schedules) change.id ??= newId();
     const checking = warnOfTypes(session, body, call);
     if (checking) await checking;
     // The mark keeps decide from taking a plain append for its own.
@@ -72,93 +81,105 @@ export async function append(
   });
 }
 
-async function encode(
-  writes: readonly Write[],
-  defaults: Defaults,
-  expect: Expectation | undefined,
-  commandId: string | undefined,
-): Promise<Body> {
+/** The result shares no object with the caller. */
+export function encode(writes: readonly Write[], defaults: Defaults, expect?: Expectation): Body {
   const { stream } = defaults;
-  const command = commandId === undefined ? undefined : await commandUuid(commandId);
   const events: Wire[] = [];
   const schedules: Wire[] = [];
   const conditions: Wire[] = [];
-  for (const write of writes) {
-    if (isEvent(write)) {
-      events.push(encodeEvent(write, defaults));
-    } else if (isScheduleChange(write)) {
-      const id = write.id ?? (command ? await nameId(command, actionAndKey(write)) : newId());
-      schedules.push({ ...encodeScheduleChange(write, defaults), id });
-    } else {
-      conditions.push(encodeCondition(write));
-    }
+  for (const write of list(writes, "its events", "an append") as Write[]) {
+    const action = actionOf(write);
+    if (action) schedules.push(encodeScheduleChange(write as AnyScheduleChange, action, defaults));
+    else if (isEvent(write)) events.push(encodeEvent(write, defaults));
+    else conditions.push(encodeCondition(write as Condition));
   }
   if (expect !== undefined) {
     const first = events.find((event) => event.stream === stream);
     if (first && first.expect === undefined) first.expect = expect;
     else if (first?.expect !== expect) conditions.push({ stream, expect });
   }
+  return { events, conditions, schedules };
+}
 
+async function deriveIds({ events, schedules }: Body, command: string): Promise<void> {
   for (const [n, event] of streamByStream(events).entries()) {
-    if (command && event.id !== undefined) {
+    if (event.id !== undefined) {
       throw new InvalidError(
         `the event ${event.id} has its own id, but ids derive from commandId; omit one of them`,
       );
     }
-    event.id ??= command ? await deriveId(command, n) : newId();
+    event.id = await deriveId(command, n);
   }
-  return { events, conditions, schedules };
+  for (const change of schedules) {
+    const action = actionOf(change) as Action;
+    change.id ??= await nameId(command, `${actions.indexOf(action) + 1}\0${change[action]}`);
+  }
+}
+
+function addTrace({ events, schedules }: Body, trace: TraceContext): void {
+  for (const event of [
+    events,
+    ...schedules.map((change) => change.events ?? []),
+  ].flat() as Wire[]) {
+    if (event.metadata_base64 !== undefined) continue;
+    event.metadata = stringifyJson(withTrace(parseJson(String(event.metadata ?? null)), trace));
+  }
 }
 
 export function isEvent(write: Write): write is NewEvent {
-  return "type" in write;
+  return Object(write).type !== undefined;
 }
 
 type AnyScheduleChange = ScheduleChange | RecurringSchedule;
 
-function isScheduleChange(write: Write): write is AnyScheduleChange {
-  return "schedule" in write || "reschedule" in write || "cancel" in write;
+/** In the order of Go's `firn.ScheduleAction`, whose numbers go into ids. */
+const actions = ["schedule", "reschedule", "cancel"] as const;
+type Action = (typeof actions)[number];
+
+function actionOf(write: unknown): Action | undefined {
+  return actions.find((action) => (write as Wire | undefined)?.[action] !== undefined);
 }
 
-/** The numbers are those of Go's `firn.ScheduleAction`. */
-function actionAndKey(change: AnyScheduleChange): string {
-  if ("schedule" in change) return `1\0${change.schedule}`;
-  return "reschedule" in change ? `2\0${change.reschedule}` : `3\0${change.cancel}`;
-}
-
-function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wire {
-  const placed = { ...given, stream: given.stream ?? stream };
+function encodeEvent(given: NewEvent, { stream, declared }: Defaults): Wire {
+  const { position, revision, time } = given as Partial<Recorded>;
+  const isStored = position !== undefined && (revision ?? time) !== undefined;
+  const placed = checked("an event", given, isStored ? fieldsOf.stored : fieldsOf.event);
+  placed.stream ??= stream;
   if (placed.stream === undefined) {
     throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; set its stream`);
   }
-  const event = declared?.stamp(placed) ?? placed;
-  const wire = snakeCase(event);
-  if (trace) wire.metadata = withTrace(event.metadata, trace);
-  if (event.data instanceof Uint8Array) wire.content_type ??= "application/octet-stream";
-  for (const member of ["data", "metadata"] as const) {
-    const value = event[member];
+  const wire = snakeCase(declared?.stamp(placed) ?? placed);
+  if (wire.data instanceof Uint8Array) wire.content_type ??= "application/octet-stream";
+  for (const field of ["data", "metadata"]) {
+    const value = wire[field];
     if (value instanceof Uint8Array) {
-      wire[`${member}_base64`] = toBase64(value);
-      wire[member] = undefined;
-    }
+      wire[`${field}_base64`] = toBase64(value);
+      wire[field] = undefined;
+    } else if (value !== undefined) wire[field] = stringifyJson(value);
   }
   return wire;
 }
 
-export function encodeCondition(condition: Condition): Wire {
-  if ("failIfEventsMatch" in condition) {
+export function encodeCondition(given: Condition): Wire {
+  const { failIfEventsMatch, data } = Object(given);
+  if (failIfEventsMatch !== undefined) {
+    const condition = checked("a condition", given as Wire, fieldsOf.onQuery);
     return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
   }
-  if ("data" in condition) throw new InvalidError("an event has data but no type; set its type");
-  return snakeCase(condition);
+  if (data !== undefined) throw new InvalidError("an event has data but no type; set its type");
+  return snakeCase(checked("a part of an append", given, fieldsOf.onStream, kindsOfParts));
 }
 
-function encodeScheduleChange(change: AnyScheduleChange, defaults: Defaults): Wire {
+/** A part is taken for a condition on a stream if one of these is misspelt. */
+const kindsOfParts = ["type", "failIfEventsMatch", ...actions];
+
+function encodeScheduleChange(given: AnyScheduleChange, action: Action, defaults: Defaults): Wire {
+  const change = checked(`a part with ${action}`, given, fieldsOf[action]);
   const wire = snakeCase(change);
   if ("due" in change) wire.due = formatDue(change.due);
   if ("schedule" in change) {
     wire.every = formatDuration(change.every);
-    wire.events = change.events.map((event) => encodeEvent(event, defaults));
+    wire.events = change.events?.map((event) => encodeEvent(event, defaults));
     wire.conditions = change.conditions?.map(encodeCondition);
   }
   return wire;

@@ -1,7 +1,7 @@
 // The correlation and causation ids that appends get if they name none.
 
 import type { AsyncLocalStorage } from "node:async_hooks";
-import { UnsupportedError } from "./errors.js";
+import { InvalidError, UnsupportedError } from "./errors.js";
 
 /** An event, as far as its effects need it. */
 export interface Cause {
@@ -23,9 +23,16 @@ export function newLocalStorage<T>(): AsyncLocalStorage<T> | undefined {
   return hooks && new hooks.AsyncLocalStorage();
 }
 
+/** Returns a copy of the fields that count. */
+export function checkedCause(event: unknown): Cause {
+  const { id, correlationId } = Object(event);
+  if (typeof id === "string") return { id, correlationId };
+  throw new InvalidError("causedBy has no event; pass the event, or { id, correlationId }");
+}
+
 /** Runs a function whose appends are effects of an event, like Go's `firn.CausedBy`. */
 export function causedBy<T>(event: Cause, run: () => T): T {
-  return within(causeIds(event), run);
+  return within(causeIds(checkedCause(event)), run);
 }
 
 /** Runs a function whose appends have a correlation id, like Go's `firn.Correlated`. */
@@ -35,7 +42,7 @@ export function correlated<T>(correlationId: string, run: () => T): T {
 
 /** Like `causedBy`, but without AsyncLocalStorage it only runs the function. */
 export function causedByIfSupported<T>(event: Cause, run: () => T): T {
-  return current ? causedBy(event, run) : run();
+  return current ? current.run(causeIds(event), run) : run();
 }
 
 /** Returns the ids for the effects of an event, or else those of the surrounding call. */

@@ -53,7 +53,6 @@ interface StoredCommand {
 
 export async function commandOf(
   options: Target & { commandId?: string; commandInput?: unknown },
-  warn: Transport["warn"],
 ): Promise<Command | undefined> {
   const { commandId, commandInput, stream, category, prefix, query } = options;
   const hasInput = commandInput !== undefined && commandInput !== null;
@@ -61,9 +60,10 @@ export async function commandOf(
     if (hasInput) throw new InvalidError("commandInput was passed without a commandId; pass both");
     return undefined;
   }
+  // This comes first, since the caller may change the input as soon as something is awaited.
+  const forms = hasInput ? await inputForms(commandId, commandInput) : undefined;
   const id = await commandUuid(commandId);
   const target = { stream, category, prefix, query };
-  const forms = hasInput ? await inputForms(id, commandInput, warn) : undefined;
   const mark = {
     id: await deriveId(id, 0),
     target: await targetFingerprint(id, target),

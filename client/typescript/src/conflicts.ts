@@ -11,7 +11,7 @@ export function checkConflictTypes(
   types: readonly string[],
   declared: Events<EventShape> | undefined,
 ): void {
-  if (!Array.isArray(types) || types.length === 0) {
+  if (types.length === 0) {
     throw new InvalidError(
       "conflictsWith names no type; pass a list of at least one, or append without a decision",
     );

@@ -1,8 +1,9 @@
 import { type AppendOptions, append, encodeCondition } from "./append.js";
+import { copyOf } from "./arguments.js";
 import { commandOf, firstResult, warnIfUnchecked } from "./command.js";
 import { checkConflictTypes, loadNarrowed } from "./conflicts.js";
 import { InvalidError, isKind, ProgramError } from "./errors.js";
-import { checkDecider, type Decider, type Loaded, load } from "./load.js";
+import { checkedDecider, type Decider, type Loaded, load } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
 import { Overtaken } from "./pages.js";
 import type { WaitForTurn } from "./queues.js";
@@ -33,11 +34,11 @@ export interface Decided extends Appended {
 
 export async function decide<S, E extends EventShape>(
   session: Session<E>,
-  decider: Decider<S, E> | DeclaredFold<S>,
+  given: Decider<S, E> | DeclaredFold<S>,
   options: DecideOptions,
   decision: Decision<S, E>,
 ): Promise<Decided> {
-  checkDecider(decider);
+  const decider = checkedDecider(given);
   checkOptions(options, usesOnlyLast(decider));
   const { stream, query, conflictsWith } = options;
   if (conflictsWith !== undefined) checkConflictTypes(conflictsWith, session.events);
@@ -57,7 +58,7 @@ async function decideInTurn<S, E extends EventShape>(
   const { stream, commandId, causedBy, conflictsWith, signal, timeout, tries = 20 } = options;
   const call = { signal, timeout };
   const onlyLast = usesOnlyLast(decider);
-  const command = await commandOf(options, transport.warn);
+  const command = await commandOf(options);
   const ownId = command?.mark.id;
   const fold = "fold" in decider ? (decider as DeclaredFold<S>) : undefined;
   const decideOn = ({ state, partial, rounded }: Loaded<S>) => {
@@ -73,7 +74,8 @@ async function decideInTurn<S, E extends EventShape>(
       throw error;
     }
     try {
-      return await decideOn(loaded);
+      const returned = decideOn(loaded);
+      return copyOf(Array.isArray(returned) ? returned : await returned);
     } catch {
       return []; // a refusal has written nothing
     }
@@ -123,7 +125,11 @@ async function decideInTurn<S, E extends EventShape>(
       transport.warn(partialState(String(stream)));
     }
     if (loaded.rounded && !fold?.onRounded) transport.warn(roundedState(String(stream)));
-    const writes = await decideOn(loaded);
+    // Nothing is awaited between the decision and its append, since another may reuse its objects.
+    const returned = decideOn(loaded);
+    const writes = Array.isArray(returned) ? returned : await returned;
+    if (!Array.isArray(writes))
+      throw new InvalidError("the decision returned no array; return one");
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
     const checksLast = onlyLast && condition && !partial;
@@ -162,9 +168,12 @@ function usesOnlyLast(decider: object): boolean {
   return "last" in decider && decider.last === true;
 }
 
-function checkOptions(options: DecideOptions, onlyLast: boolean): void {
+function checkOptions(options: DecideOptions & Scope, onlyLast: boolean): void {
   if (options.stream === undefined && options.query === undefined) {
     throw new InvalidError("decide has nothing to load; pass a stream or a query");
+  }
+  if (options.stream !== undefined && (options.category ?? options.prefix) !== undefined) {
+    throw new InvalidError("decide has a stream, and a category or prefix; pass only one of them");
   }
   if (options.conflictsWith !== undefined && (options.query || onlyLast)) {
     throw new InvalidError(

@@ -10,7 +10,7 @@ import { refuseRevision } from "./read.js";
 import { backOff, formatDuration, formatPoint, millis, pause } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions, Duration, Point, Position, Query } from "./types.js";
-import { segment, snakeCase, type Wire } from "./wire.js";
+import { refuseEmpty, segment, snakeCase, type Wire } from "./wire.js";
 
 /** A definition as YAML text, or as an object with the same members. An object needs no name. */
 export type Source = string | Record<string, unknown>;
@@ -152,6 +152,7 @@ export async function declareGroup(
   const path = `groups/${segment(name)}`;
   const { stream, category, types, typePrefixes, streamPrefixes, query, from, ...rest } = group;
   refuseRevision(from, stream);
+  refuseEmpty({ types, typePrefixes, streamPrefixes });
   const all = (stream === undefined && category === undefined) || undefined;
   const selection = snakeCase({
     ...{ stream, category, all, types, typePrefixes, streamPrefixes },

@@ -99,11 +99,6 @@ export interface Erasure {
 
 export async function erase(transport: Transport, target: EraseTarget, options: EraseOptions) {
   // A prefix that got lost on its way would widen the erasure to all streams.
-  if ("prefix" in options) {
-    throw new InvalidError(
-      "prefix belongs in the first argument; write erase({ subject, prefix })",
-    );
-  }
   if (target.subject !== undefined && "prefix" in target && !target.prefix) {
     throw new InvalidError("prefix is empty; pass a value, or omit it to erase in all streams");
   }
@@ -111,7 +106,6 @@ export async function erase(transport: Transport, target: EraseTarget, options: 
   const id = commandId === undefined ? newId() : await commandUuid(commandId);
   // The erasure has no time limit, so a short request first leaves a node that hangs.
   await transport.send({ path: "erasures", params: { limit: 1, local: true } }, options);
-  // The node refuses unknown members, so a dryRun that was put into the target erases nothing.
   const { streamPrefixes, ...others } = target;
   const selected = { ...others, stream_prefixes: streamPrefixes };
   const body = { ...selected, id: dryRun ? undefined : id, dry_run: dryRun, purge, force };

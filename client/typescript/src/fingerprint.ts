@@ -2,11 +2,10 @@
 // defines them. They are keyed by the command id, which no node sees.
 
 import { InvalidError } from "./errors.js";
-import { nameId } from "./ids.js";
+import { commandUuid, nameId } from "./ids.js";
 import { withNames } from "./input-names.js";
 import { isObject, type Json, parseJson, stringifyJson } from "./json.js";
 import type { Query, Scope } from "./types.js";
-import type { FirnWarning } from "./warnings.js";
 
 export function targetFingerprint(
   command: string,
@@ -28,18 +27,15 @@ export interface InputForms {
   anyClass: string;
 }
 
-export async function inputForms(
-  command: string,
-  input: unknown,
-  warn: (warning: FirnWarning) => void,
-): Promise<InputForms> {
+export async function inputForms(commandId: string, input: unknown): Promise<InputForms> {
   const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
   if (value === null || hidesFields(input, value)) {
     throw new InvalidError(
       "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; pass a plain object, or add toJSON",
     );
   }
-  const [withClasses, plain] = [canonical(withNames(input, value, warn)), canonical(value)];
+  const [withClasses, plain] = [canonical(withNames(input, value)), canonical(value)];
+  const command = await commandUuid(commandId);
   const unnamed = await nameId(command, `input${plain}`);
   const named = withClasses === plain ? unnamed : await nameId(command, `input${withClasses}`);
   const firstHalf = `${unnamed.slice(0, 14)}8${unnamed.slice(15, 18)}`;

@@ -1,4 +1,5 @@
-import { type AppendOptions, append } from "./append.js";
+import { type AppendOptions, append, type Target } from "./append.js";
+import { checked } from "./arguments.js";
 import { type Decided, type DecideOptions, type Decision, decide } from "./decide.js";
 import {
   awaitView,
@@ -17,12 +18,13 @@ import {
   erase,
   erasures,
 } from "./erase.js";
+import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { type Erased, type Followed, type FollowOptions, follow } from "./follow.js";
 import { isObject, stringifyJson } from "./json.js";
 import type { Decider } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
-import { checkOptions, optionsOf } from "./options.js";
+import { optionsOf } from "./options.js";
 import { type Outstanding, type OutstandingOptions, outstanding } from "./outstanding.js";
 import { Queues } from "./queues.js";
 import {
@@ -43,6 +45,7 @@ import { type Redelivered, type RedeliverOptions, redeliver } from "./redeliver.
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
 import type { Session } from "./session.js";
 import {
+  captureArgs,
   type Row,
   type Rows,
   type SqlArgs,
@@ -110,7 +113,11 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   constructor(addresses?: Addresses, options?: FirnOptions<E>);
   constructor(options: FirnOptions<E>);
   constructor(first?: Addresses | FirnOptions<E>, second: WithSession<E> = {}) {
-    const [addresses, options] = isOptions(first) ? [undefined, first] : [first, second];
+    if (isOptions(first) && Object.keys(second).length > 0) {
+      throw new InvalidError("new Firn got two objects of options; pass one, after any addresses");
+    }
+    const [addresses, given] = isOptions(first) ? [undefined, first] : [first, second];
+    const options = own("new Firn", given);
     const { events, tracing = noTracing } = options;
     this.#shared = second[sessionKey] ?? {
       transport: new Transport(addresses, options),
@@ -119,11 +126,6 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
       decisions: new Queues(),
       typeChecks: new Set(),
     };
-    this.#check("new Firn", options);
-  }
-
-  #check(call: keyof typeof optionsOf, options: unknown): void {
-    checkOptions(call, options, optionsOf[call], this.#shared.transport.warn);
   }
 
   /** Returns a client for another user. It shares this one's options, nodes and queues. */
@@ -150,15 +152,20 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
     writes: readonly Write<E>[],
     options?: AppendOptions & Expecting,
   ): Promise<Appended>;
-  append(
+  async append(
     first: string | readonly Write<E>[],
     second?: readonly Write<E>[] | AppendOptions,
-    options?: AppendOptions & Expecting,
+    options: AppendOptions & Expecting = {},
   ): Promise<Appended> {
-    this.#check("append", typeof first === "string" ? options : second);
-    return typeof first === "string"
-      ? append(this.#session, second as Write[], { ...options, stream: first })
-      : append(this.#session, first, { ...(second as AppendOptions) });
+    if (typeof first !== "string") {
+      return append(this.#session, first, own("append", (second ?? {}) as AppendOptions));
+    }
+    const target: AppendOptions & Target = own("append", options);
+    target.stream ??= first;
+    if (target.stream !== first) {
+      throw new InvalidError(`append got the streams "${first}" and "${target.stream}"; pass one`);
+    }
+    return append(this.#session, second as Write[], target);
   }
 
   /**
@@ -166,19 +173,17 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
    * A command whose events are stored returns its first result without a decision.
    * This client's decisions for one stream take turns, and each waits for at most the timeout.
    */
-  decide<S>(
+  async decide<S>(
     decider: Decider<S, E> | DeclaredFold<S, N["fold"]>,
     options: DecideOptions<TypeName<E>>,
     decision: Decision<S, E>,
   ): Promise<Decided> {
-    this.#check("decide", options);
-    return decide(this.#session, decider, options, decision);
+    return decide(this.#session, decider, own("decide", options), decision);
   }
 
   /** Yields the selected events. All pages are read as of one position. */
   read(options: ReadOptions<TypeName<E>> = {}): Reading<Recorded<E>> {
-    this.#check("read", options);
-    return reading(this.#transport, options, this.#shared.events);
+    return reading(this.#transport, own("read", options), this.#shared.events);
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */
@@ -187,57 +192,55 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   ): AsyncGenerator<Followed<E> | Erased, void>;
   follow(options?: FollowOptions<TypeName<E>>): AsyncGenerator<Followed<E>, void>;
   follow(options: FollowOptions<TypeName<E>> = {}): AsyncGenerator<Followed<E> | Erased, void> {
-    this.#check("follow", options);
-    return follow(this.#session, options);
+    return follow(this.#session, own("follow", options));
   }
 
   /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
   async work(group: N["group"], handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
-    this.#check("work", options);
-    await new Worker(this.#session, group, handler, options).run();
+    await new Worker(this.#session, group, handler, own("work", options)).run();
   }
 
   /** Returns a stream's schedules, and the events that each group has not handled. */
-  outstanding(stream: string, options: OutstandingOptions = {}): Promise<Outstanding> {
-    this.#check("outstanding", options);
-    return outstanding(this.#transport, stream, options);
+  async outstanding(stream: string, options: OutstandingOptions = {}): Promise<Outstanding> {
+    return outstanding(this.#transport, stream, own("outstanding", options));
   }
 
   /**
    * Delivers chosen events of a group again, as replays. An `UnknownError` is thrown without a
    * retry, which could deliver the events twice.
    */
-  redeliver(group: N["group"], options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
-    this.#check("redeliver", options);
-    return redeliver(this.#transport, group, options);
+  async redeliver(group: N["group"], options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
+    return redeliver(this.#transport, group, own("redeliver", options));
   }
 
   /** Returns the state that the node folds for a stream. */
-  state<S = unknown>(stream: string, options: StateOptions<S, N["fold"]> = {}): Promise<State<S>> {
-    this.#check("state", options);
-    return state(this.#transport, stream, options);
+  async state<S = unknown>(
+    stream: string,
+    options: StateOptions<S, N["fold"]> = {},
+  ): Promise<State<S>> {
+    return state(this.#transport, stream, own("state", options));
   }
 
   /** Returns the last position, now or at a moment. */
   async head(options: AsOf = {}): Promise<Head> {
-    this.#check("head", options);
-    return head(this.#transport, options);
+    return head(this.#transport, own("head", options));
   }
 
-  stream(stream: string, options: AsOf = {}): Promise<StreamInfo> {
-    this.#check("stream", options);
-    return streamInfo(this.#transport, stream, options);
+  async stream(stream: string, options: AsOf = {}): Promise<StreamInfo> {
+    return streamInfo(this.#transport, stream, own("stream", options));
   }
 
   streams(options: StreamsOptions = {}): AsyncGenerator<StreamInfo, void> {
-    this.#check("streams", options);
-    return streams(this.#transport, options);
+    return streams(this.#transport, own("streams", options));
   }
 
   /** Answers one SELECT over views and events. */
-  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions<R> = {}): Promise<Rows<R>> {
-    this.#check("sql", options);
-    return sql<R>(this.#transport, text, args, options);
+  async sql<R = Row>(
+    text: string,
+    args: SqlArgs = [],
+    options: SqlOptions<R> = {},
+  ): Promise<Rows<R>> {
+    return sql<R>(this.#transport, text, args, own("sql", options));
   }
 
   /** Yields the answer to a SELECT, and again whenever it changes. */
@@ -246,107 +249,111 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
     args: SqlArgs = [],
     options: Omit<SqlOptions<R>, "at"> = {},
   ): AsyncGenerator<Rows<R>, void> {
-    this.#check("watch", options);
-    return watch<R>(this.#transport, text, args, options);
+    return watch<R>(this.#transport, text, captureArgs(args), own("watch", options));
   }
 
   /** Like `sql`, for a statement that has its arguments and the shape of its rows. */
-  rows<R>(
-    { sql, args, shape }: Statement<R>,
-    options?: Omit<SqlOptions, "shape">,
+  async rows<R>(
+    statement: Statement<R>,
+    options: Omit<SqlOptions, "shape"> = {},
   ): Promise<Rows<R>> {
-    return this.sql(sql, args, { ...options, shape });
+    const { sql, args, shape } = own("a statement", statement);
+    return this.sql(sql, args, { ...own("rows", options), shape });
   }
 
   /** Like `watch`, for such a statement. */
   watchRows<R>(
-    { sql, args, shape }: Statement<R>,
-    options?: Omit<SqlOptions, "at" | "shape">,
+    statement: Statement<R>,
+    options: Omit<SqlOptions, "at" | "shape"> = {},
   ): AsyncGenerator<Rows<R>, void> {
-    return this.watch(sql, args, { ...options, shape });
+    const { sql, args, shape } = own("a statement", statement);
+    return this.watch(sql, args, { ...own("watchRows", options), shape });
   }
 
   /** Hides a stream's events. The stream can begin again. */
-  delete(stream: string, { expect, ...options }: Expecting = {}): Changed {
-    this.#check("delete", options);
+  async delete(stream: string, given: Expecting = {}): Changed {
+    const { expect, ...options } = own("delete", given);
     return this.#transport.change({ path: "stream/delete", body: { stream, expect } }, options);
   }
 
   /** Retires a stream's name for good. */
-  tombstone(stream: string, { expect, ...options }: Expecting = {}): Changed {
-    this.#check("tombstone", options);
+  async tombstone(stream: string, given: Expecting = {}): Changed {
+    const { expect, ...options } = own("tombstone", given);
     return this.#transport.change({ path: "stream/tombstone", body: { stream, expect } }, options);
   }
 
   /** Lists a stream's snapshots. Only a whole one keeps the state through a truncation. */
   async snapshots(stream: string, options: CallOptions = {}): Promise<SnapshotInfo[]> {
-    this.#check("snapshots", options);
-    const list = await this.#transport.send({ path: "snapshots", params: { stream } }, options);
+    const call = { path: "snapshots", params: { stream } };
+    const list = await this.#transport.send(call, own("snapshots", options));
     return decode<{ snapshots: SnapshotInfo[] }>(list).snapshots;
   }
 
   /** Hides the events before a revision. */
-  truncate(
-    stream: string,
-    { before, expect, ...options }: Expecting & { before: Revision },
-  ): Changed {
-    this.#check("truncate", options);
+  async truncate(stream: string, given: Expecting & { before: Revision }): Changed {
+    const { before, expect, ...options } = own("truncate", given);
     const body = { stream, before, expect };
     return this.#transport.change({ path: "stream/truncate", body }, options);
   }
 
   /** Replaces the limits of a stream or a category. */
-  setLimits({ maxAge, maxCount, ...target }: Limits, options: CallOptions = {}): Changed {
-    this.#check("setLimits", options);
+  async setLimits(limits: Limits, options: CallOptions = {}): Changed {
+    const { maxAge, maxCount, ...target } = own("a limit", limits);
     const body = { ...target, max_age: formatDuration(maxAge), max_count: maxCount };
-    return this.#transport.change({ method: "PUT", path: "limits", body }, options);
+    const call = { method: "PUT", path: "limits", body };
+    return this.#transport.change(call, own("setLimits", options));
   }
 
   /** Erases a stream or a subject. Once it returns, no read that is not local shows the values. */
-  erase(target: EraseTarget, options: EraseOptions = {}): Promise<Erasure> {
-    this.#check("erase", options);
-    this.#check("the target of erase", target);
-    return erase(this.#transport, target, options);
+  async erase(target: EraseTarget, options: EraseOptions = {}): Promise<Erasure> {
+    // A prefix that got lost on its way would widen the erasure to all streams.
+    if ("prefix" in Object(options)) {
+      throw new InvalidError(
+        "prefix belongs in the first argument; write erase({ subject, prefix })",
+      );
+    }
+    return erase(this.#transport, own("the target of erase", target), own("erase", options));
   }
 
   /** Yields all erasures, the oldest first. */
   erasures(options: ErasuresOptions = {}): AsyncGenerator<Erasure, void> {
-    this.#check("erasures", options);
-    return erasures(this.#transport, options);
+    return erasures(this.#transport, own("erasures", options));
   }
 
   /** Shows a schedule. To set, move or cancel one, use `append`. */
   async schedule(key: string, options: CallOptions = {}): Promise<Schedule> {
-    this.#check("schedule", options);
-    return decode(await this.#transport.send({ path: "schedule", params: { key } }, options));
+    const call = { path: "schedule", params: { key } };
+    return decode(await this.#transport.send(call, own("schedule", options)));
   }
 
   schedules(options: SchedulesOptions = {}): AsyncGenerator<Schedule, void> {
-    this.#check("schedules", options);
-    return schedules(this.#transport, options);
+    return schedules(this.#transport, own("schedules", options));
   }
 
   /** Creates a group, or updates the settings that are given. */
-  declareGroup(name: string, group: Group<TypeName<E>>, options: CallOptions = {}): Promise<void> {
-    this.#check("declareGroup", options);
-    return declareGroup(this.#transport, name, group, options);
+  async declareGroup(
+    name: string,
+    group: Group<TypeName<E>>,
+    options: CallOptions = {},
+  ): Promise<void> {
+    return declareGroup(this.#transport, name, own("a group", group), own("declareGroup", options));
   }
 
   /** With `wait`, it returns when all reachable nodes answer from this version. */
   async declareView(
     name: string,
     source: Source,
-    options: CallOptions & { wait?: boolean } = {},
+    given: CallOptions & { wait?: boolean } = {},
   ): Promise<Declared> {
-    this.#check("declareView", options);
+    const options = own("declareView", given);
     const { declared, exists } = await declare(this.#transport, "view", name, source, options);
     if (options.wait && exists) await awaitView(this.#transport, declared, options);
     return declared;
   }
 
   async declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
-    this.#check("declareFold", options);
-    return (await declare(this.#transport, "fold", name, source, options)).declared;
+    const call = own("declareFold", options);
+    return (await declare(this.#transport, "fold", name, source, call)).declared;
   }
 
   async declareUpcaster(
@@ -354,17 +361,22 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
     source: Source,
     options: CallOptions = {},
   ): Promise<Declared> {
-    this.#check("declareUpcaster", options);
-    return (await declare(this.#transport, "upcaster", name, source, options)).declared;
+    const call = own("declareUpcaster", options);
+    return (await declare(this.#transport, "upcaster", name, source, call)).declared;
   }
 
   /** Declares a JSON Schema, under the name that the command line would give it. */
   async declareSchema(schema: Schema, options: CallOptions = {}): Promise<Declared> {
-    this.#check("declareSchema", options);
-    const name = [schema.category, schema.type, schema.version].filter(Boolean).join(".");
-    const source = stringifyJson(schema);
-    return (await declare(this.#transport, "schema", name, source, options)).declared;
+    const { category, type, version } = own("a schema", schema);
+    const name = [category, type, version].filter(Boolean).join(".");
+    const call = own("declareSchema", options);
+    return (await declare(this.#transport, "schema", name, stringifyJson(schema), call)).declared;
   }
+}
+
+/** Returns a checked copy. A call uses nothing else, since the caller may change its objects. */
+function own<T>(owner: keyof typeof optionsOf, options: T): T {
+  return checked(owner, options, optionsOf[owner]);
 }
 
 function isOptions<O extends object>(first: Addresses | O | undefined): first is O {

@@ -1,21 +1,18 @@
 // Adds the names of classes to the JSON of a command's input.
 // docs/internals/decisions/command-ids.md has the rule.
 
+import { InvalidError } from "./errors.js";
 import { Decimal, isObject, type Json } from "./json.js";
-import { type FirnWarning, warnOnce } from "./warnings.js";
-
-type Warn = (warning: FirnWarning) => void;
 
 const minifiedLengthMax = 2;
 const sourcesMax = 1000;
 /** The source of the first class with each name. */
 const sources = new Map<string, string>();
 
-export function withNames(input: unknown, json: Json, warn: Warn, isPart = false): Json {
+export function withNames(input: unknown, json: Json, isPart = false): Json {
   if (typeof input !== "object" || input === null || input instanceof Decimal) return json;
   if (isPart && typeof json === "string") return json; // such as another library's time or decimal
-  const part = (key: string | number, item: Json) =>
-    withNames(Reflect.get(input, key), item, warn, true);
+  const part = (key: string | number, item: Json) => withNames(Reflect.get(input, key), item, true);
   let value = json;
   if (!("toJSON" in input)) {
     if (Array.isArray(json)) value = json.map((item, i) => part(i, item));
@@ -23,12 +20,12 @@ export function withNames(input: unknown, json: Json, warn: Warn, isPart = false
       value = Object.fromEntries(Object.entries(json).map(([key, item]) => [key, part(key, item)]));
     }
   }
-  const name = nameOf(Object.getPrototypeOf(input)?.constructor, warn);
+  const name = nameOf(Object.getPrototypeOf(input)?.constructor);
   return name === undefined ? value : { [name]: value };
 }
 
 /** A subclass does not inherit `inputName`, because it is another command. */
-function nameOf(type: unknown, warn: Warn): string | undefined {
+function nameOf(type: unknown): string | undefined {
   if (typeof type !== "function" || type === Object || type === Array) return undefined;
   if (Object.hasOwn(type, "inputName")) return String(Reflect.get(type, "inputName"));
   const { name } = type;
@@ -39,7 +36,7 @@ function nameOf(type: unknown, warn: Warn): string | undefined {
   if (isShared || name.length <= minifiedLengthMax) {
     const problem = isShared ? "another class has too" : "seems to be minified";
     const message = `commandInput has a class with the name ${JSON.stringify(name)}, which ${problem}, so a retry cannot be told from another command; add static inputName = "…" to the class`;
-    warnOnce(warn, { kind: "input_class", message });
+    throw new InvalidError(message);
   }
   return name;
 }

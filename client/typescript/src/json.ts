@@ -140,6 +140,9 @@ function newMarking() {
   return { prefix, marked: new RegExp(`"${prefix}([^"]+)"`, "g") };
 }
 
+/** `JSON.stringify` writes them as `{}`. */
+const opaque = [Map, Set, ArrayBuffer, Promise];
+
 /** Like `JSON.stringify`, with `bigint` and `Decimal`. It refuses what JSON would lose. */
 export function stringifyJson(value: unknown): string {
   if (isPlain(value, 0)) return JSON.stringify(value);
@@ -150,13 +153,14 @@ export function stringifyJson(value: unknown): string {
     if (typeof item === "bigint" || item instanceof Decimal) return `${prefix}${item}`;
     if (item instanceof Date) return formatTime(item);
     const notFinite = typeof converted === "number" && !Number.isFinite(converted);
-    if (notFinite || converted instanceof Map || converted instanceof Set) {
+    if (notFinite || (isContainer(converted) && opaque.some((type) => converted instanceof type))) {
       throw new InvalidError(
-        `${JSON.stringify(key)} is ${item}, which JSON cannot hold; pass a finite number, an array or a plain object`,
+        `${key ? JSON.stringify(key) : "the value"} is ${item}, which JSON cannot hold; pass a finite number, an array or a plain object`,
       );
     }
     return converted;
   });
+  if (text === undefined) throw new InvalidError(`JSON cannot hold a ${typeof value}; pass data`);
   return text.replace(marked, "$1");
 }
 

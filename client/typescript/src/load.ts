@@ -1,9 +1,11 @@
+import { any, callback, checked, flag, type Known, text } from "./arguments.js";
 import { faultOf, InvalidError, isKind } from "./errors.js";
 import { type Events, typed } from "./events.js";
 import { type DeclaredFold, loadFold } from "./load-fold.js";
 import { type GetPage, Overtaken, pinnedPages } from "./pages.js";
 import { type EventPage, streamInfo } from "./read.js";
 import type { Session } from "./session.js";
+import { areAlike } from "./spelling.js";
 import type {
   CallOptions,
   Condition,
@@ -108,24 +110,34 @@ function isDeclaredFold<S, E extends EventShape>(
   return typeof fold === "string" && fold !== "";
 }
 
-const foldFields = ["fold", "shape", "extra", "onPartial", "onRounded"];
-
-/** Refuses what is neither a decider nor a declared fold, or is a mixture of both. */
-export function checkDecider<S, E extends EventShape>(
-  decider: Decider<S, E> | DeclaredFold<S> | undefined,
-): void {
+/** Returns a copy. It refuses what is neither a decider nor a declared fold, or is a mixture. */
+export function checkedDecider<S, E extends EventShape>(
+  decider: Decider<S, E> | DeclaredFold<S>,
+): Decider<S, E> | DeclaredFold<S> {
   if (decider && isDeclaredFold(decider)) {
-    for (const [name, value] of Object.entries(decider)) {
-      if (value === undefined || foldFields.includes(name)) continue;
-      throw new InvalidError(
-        `the fold ${JSON.stringify(decider.fold)} is given with ${name}; leave one out, since a fold takes only shape, extra, onPartial and onRounded`,
-      );
-    }
-  } else if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {
+    const fold = checked(`the fold ${JSON.stringify(decider.fold)}`, decider, {
+      ...{ fold: text, shape: any, extra: any, onPartial: callback, onRounded: callback },
+    } satisfies Known<DeclaredFold<S>>);
+    const { onPartial, onRounded } = fold;
+    return { ...fold, onPartial: onPartial?.bind(decider), onRounded: onRounded?.bind(decider) };
+  }
+  if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {
     throw new InvalidError(
       "the decider is incomplete; pass the functions initial and evolve, or a fold's name as { fold }",
     );
   }
+  // A decider may have fields of its own, so only those that look like ours are checked.
+  const alike = Object.entries(decider).filter(
+    ([name, value]) =>
+      areAlike(name, "onPartial") || (/^last$/i.test(name) && typeof value !== "function"),
+  );
+  checked("the decider", Object.fromEntries(alike), { onPartial: callback, last: flag });
+  return {
+    initial: decider.initial.bind(decider),
+    evolve: decider.evolve.bind(decider),
+    last: decider.last,
+    onPartial: decider.onPartial?.bind(decider),
+  };
 }
 
 async function fold<S, E extends EventShape>(

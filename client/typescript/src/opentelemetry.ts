@@ -15,7 +15,7 @@ import {
   type Tracer,
   trace,
 } from "@opentelemetry/api";
-import { checkOptions, type Known } from "./options.js";
+import { checked, type Known, object } from "./arguments.js";
 import { type TraceContext, type Tracing, traceOf } from "./tracing.js";
 import type { Recorded } from "./types.js";
 
@@ -26,7 +26,7 @@ export interface OpenTelemetryOptions {
 
 /** Returns the client's option `tracing`. The spans have the names and attributes of Go's. */
 export function openTelemetry(options: OpenTelemetryOptions = {}): Tracing {
-  checkOptions("openTelemetry", options, { tracer: 1 } satisfies Known<OpenTelemetryOptions>);
+  checked("openTelemetry", options, { tracer: object } satisfies Known<OpenTelemetryOptions>);
   const { tracer = trace.getTracer("@firndb/client") } = options;
 
   function inSpan<T>(

@@ -1,7 +1,23 @@
-// Without the compiler, a misspelt option would be ignored silently.
+// The name and kind of every option. Programs without the compiler are checked against them.
 
 import type { AppendOptions, Target } from "./append.js";
+import {
+  any,
+  callback,
+  flag,
+  type Known,
+  list,
+  number,
+  object,
+  point,
+  query,
+  signal,
+  text,
+  texts,
+} from "./arguments.js";
+import { checkedCause as cause } from "./cause.js";
 import type { DecideOptions } from "./decide.js";
+import type { Group, Schema } from "./declare.js";
 import type { EraseOptions, EraseTarget, ErasuresOptions } from "./erase.js";
 import type { FirnOptions } from "./firn.js";
 import type { FollowOptions } from "./follow.js";
@@ -9,162 +25,122 @@ import type { OutstandingOptions } from "./outstanding.js";
 import type { ReadOptions, StateOptions, StreamsOptions } from "./read.js";
 import type { RedeliverOptions } from "./redeliver.js";
 import type { SchedulesOptions } from "./schedules.js";
-import { areAlike } from "./spelling.js";
-import type { SqlOptions } from "./sql.js";
+import type { SqlOptions, Statement } from "./sql.js";
 import type { TransportOptions } from "./transport.js";
-import { type FirnWarning, warnOnConsole, warnOnce } from "./warnings.js";
+import type { NewEvent, Recorded, RecurringSchedule } from "./types.js";
 import type { WorkOptions } from "./work.js";
 
-/** The names of all options of a type. The compiler notices one that is missing. */
-export type Known<T> = Record<T extends unknown ? keyof T : never, 1>;
-
-const call = { signal: 1, timeout: 1 } as const;
-const consistency = { ...call, waitFor: 1, local: 1 } as const;
-const asOf = { ...consistency, at: 1 } as const;
-const expecting = { ...call, expect: 1 } as const;
-const appending = { ...call, commandId: 1, causedBy: 1 } as const;
-const scope = { stream: 1, category: 1, prefix: 1, query: 1 } as const;
-const selection = { ...scope, types: 1, typePrefixes: 1, tags: 1, raw: 1, system: 1 } as const;
-const paged = { from: 1, pageSize: 1 } as const;
-const watch = { ...consistency, shape: 1, strict: 1, failOnWarning: 1 } as const;
+export const call = { signal, timeout: number };
+const consistency = { ...call, waitFor: point, local: flag };
+const asOf = { ...consistency, at: point };
+const expecting = { ...call, expect: any };
+const appending = { ...call, commandId: any, causedBy: cause };
+const scope = { stream: text, category: text, prefix: text };
+const filters = { types: texts, typePrefixes: texts, query };
+const selection = { ...scope, ...filters, tags: texts, raw: flag, system: flag };
+const paged = { from: point, pageSize: number };
+const watchRows = { ...consistency, strict: flag, failOnWarning: flag };
 
 export const transportOptions: Known<TransportOptions> = {
-  token: 1,
-  clusterId: 1,
-  fetch: 1,
-  timeout: 1,
-  onRetry: 1,
-  onWarning: 1,
+  ...{ token: any, clusterId: any, timeout: number },
+  ...{ fetch: callback, onRetry: callback, onWarning: callback },
 };
 
 /** The options of the client's calls. */
 export const optionsOf = {
-  "new Firn": { ...transportOptions, events: 1, tracing: 1 } satisfies Known<FirnOptions>,
-  append: { ...appending, stream: 1, expect: 1 } satisfies Known<AppendOptions & Target>,
+  "new Firn": { ...transportOptions, events: object, tracing: object } satisfies Known<FirnOptions>,
+  append: { ...appending, stream: text, expect: any } satisfies Known<AppendOptions & Target>,
   decide: {
     ...appending,
     ...scope,
-    commandInput: 1,
-    conflictsWith: 1,
-    tries: 1,
+    ...{ query, commandInput: any, conflictsWith: texts, tries: number },
   } satisfies Known<DecideOptions>,
   read: {
-    ...selection,
-    ...asOf,
-    ...paged,
-    id: 1,
-    correlation: 1,
-    causation: 1,
-    backwards: 1,
-    limit: 1,
+    ...{ ...selection, ...asOf, ...paged },
+    ...{ id: text, correlation: text, causation: text, backwards: flag, limit: number },
   } satisfies Known<ReadOptions>,
   follow: {
-    ...selection,
-    ...call,
-    ...paged,
-    checkpoint: 1,
-    checkpointTime: 1,
-    strict: 1,
-    erasures: 1,
+    ...{ ...selection, ...call, ...paged },
+    ...{ checkpoint: text, checkpointTime: any, strict: flag, erasures: flag },
   } satisfies Known<FollowOptions & { erasures: boolean }>,
-  work: { concurrency: 1, batch: 1, signal: 1, strict: 1, onError: 1 } satisfies Known<WorkOptions>,
-  outstanding: { ...call, from: 1, count: 1 } satisfies Known<OutstandingOptions>,
+  work: {
+    ...{ concurrency: number, batch: number, signal, strict: flag, onError: callback },
+  } satisfies Known<WorkOptions>,
+  outstanding: { ...call, from: number, count: number } satisfies Known<OutstandingOptions>,
   redeliver: {
-    ...call,
-    ids: 1,
-    streams: 1,
-    types: 1,
-    from: 1,
-    to: 1,
-    where: 1,
-    through: 1,
-    dryRun: 1,
+    ...{ ...call, ids: texts, streams: texts, types: texts, from: point, to: point },
+    ...{ where: text, through: number, dryRun: flag },
   } satisfies Known<RedeliverOptions>,
-  state: { ...asOf, fold: 1, occurred: 1, orInitial: 1, shape: 1, extra: 1 } satisfies Known<
-    StateOptions<unknown>
-  >,
+  state: {
+    ...asOf,
+    ...{ fold: text, occurred: flag, orInitial: flag, shape: any, extra: any },
+  } satisfies Known<StateOptions<unknown>>,
   head: asOf,
   stream: asOf,
   streams: {
     ...asOf,
-    prefix: 1,
-    category: 1,
-    tags: 1,
-    query: 1,
-    system: 1,
-    pageSize: 1,
+    ...{ prefix: text, category: text, tags: texts, query, system: flag, pageSize: number },
   } satisfies Known<StreamsOptions>,
-  sql: { ...watch, at: 1 } satisfies Known<SqlOptions>,
-  watch,
+  sql: { ...watchRows, shape: any, at: point } satisfies Known<SqlOptions>,
+  watch: { ...watchRows, shape: any },
+  rows: { ...watchRows, at: point },
+  watchRows,
+  "a statement": { sql: text, args: any, shape: any } satisfies Known<Statement<unknown>>,
   delete: expecting,
   tombstone: expecting,
   snapshots: call,
-  truncate: { ...expecting, before: 1 },
+  truncate: { ...expecting, before: number },
   setLimits: call,
-  erase: { ...call, dryRun: 1, purge: 1, force: 1, commandId: 1 } satisfies Known<EraseOptions>,
+  "a limit": { stream: text, category: text, maxAge: any, maxCount: number },
+  erase: {
+    ...call,
+    ...{ dryRun: flag, purge: flag, force: flag, commandId: any },
+  } satisfies Known<EraseOptions>,
   "the target of erase": {
-    stream: 1,
-    subject: 1,
-    prefix: 1,
-    streamPrefixes: 1,
+    ...{ stream: text, subject: text, prefix: text, streamPrefixes: texts },
   } satisfies Known<EraseTarget>,
-  erasures: { ...consistency, pageSize: 1 } satisfies Known<ErasuresOptions>,
+  erasures: { ...consistency, pageSize: number } satisfies Known<ErasuresOptions>,
   schedule: call,
   schedules: {
     ...consistency,
-    state: 1,
-    prefix: 1,
-    dueBy: 1,
-    byKey: 1,
-    pageSize: 1,
+    ...{ state: text, prefix: text, dueBy: any, byKey: flag, pageSize: number },
   } satisfies Known<SchedulesOptions>,
   declareGroup: call,
-  declareView: { ...call, wait: 1 },
+  "a group": {
+    ...{ ...filters, stream: text, category: text, streamPrefixes: texts, from: point },
+    ...{ ordered: flag, onPark: text, maxAttempts: number, inFlightMax: number, erasures: flag },
+    ...{ lease: any, retryMin: any, retryMax: any, bypassTypes: texts },
+  } satisfies Known<Group>,
+  declareView: { ...call, wait: flag },
   declareFold: call,
   declareUpcaster: call,
   declareSchema: call,
+  "a schema": { type: text, version: number, category: text, schema: any } satisfies Known<Schema>,
 };
 
-/** What other libraries call some options, in lower case. */
-const otherNames: Record<string, string[]> = {
-  at: ["asof", "position", "time", "timestamp", "revision", "version"],
-  expect: ["revision", "version", "streamstate"],
-  commandId: ["id", "idempotencykey", "requestid"],
-  commandInput: ["input"],
-  signal: ["abortsignal"],
-  limit: ["maxcount", "count", "max"],
-  backwards: ["direction", "reverse"],
-  concurrency: ["parallel"],
-  tries: ["retries", "attempts"],
+const related = { id: text, correlationId: text, causationId: text };
+const guard = { stream: text, expect: any, unlessHas: texts };
+const event = {
+  ...{ type: text, data: any, metadata: any, tags: texts, schema: number },
+  ...{ contentType: text, occurred: any, ...guard, ...related },
+} satisfies Known<NewEvent>;
+const change = { ...related, requirePending: flag };
+
+/** The fields of the parts of an append. */
+export const fieldsOf = {
+  event,
+  /** The node copies an event that was read. */
+  stored: {
+    ...{ ...event, revision: number, position: number, time: any, actor: text },
+    ...{ erased: flag, storedType: text, fault: any, invalid: any },
+  } satisfies Known<Recorded>,
+  /** The conditions that `schedule` shows have `check`. */
+  onStream: { ...guard, check: flag },
+  onQuery: { ...scope, failIfEventsMatch: query, after: number, history: text },
+  schedule: {
+    ...{ ...change, schedule: text, events: list, conditions: list, due: any },
+    ...{ every: any, cron: text, timeZone: text, until: any, catchUp: text },
+  } satisfies Known<RecurringSchedule>,
+  reschedule: { ...change, reschedule: text, due: any },
+  cancel: { ...change, cancel: text },
 };
-
-const onConsole = warnOnConsole();
-
-/** Warns once of each option that a call does not know. */
-export function checkOptions(
-  owner: string,
-  options: unknown,
-  known: object,
-  warn: (warning: FirnWarning) => void = onConsole,
-): void {
-  if (typeof options !== "object" || options === null) return;
-  for (const name of Object.keys(options)) {
-    if (Object.hasOwn(known, name) || Reflect.get(options, name) === undefined) continue;
-    const names = Object.keys(known);
-    const meant = likelyMeant(name, names);
-    const advice = meant ? `did you mean "${meant}"?` : `it takes ${names.join(", ")}`;
-    const message = `${owner} ignores the unknown option ${JSON.stringify(name)}; ${advice}`;
-    warnOnce(warn, { kind: "unknown_option", message });
-  }
-}
-
-function likelyMeant(given: string, names: string[]): string | undefined {
-  const lower = given.toLowerCase().replaceAll("_", "");
-  const beginsAlike = (name: string) =>
-    name.length > 3 && lower.length > 3 && (lower.startsWith(name) || name.startsWith(lower));
-  return (
-    names.find((name) => areAlike(name, given)) ??
-    names.find((name) => otherNames[name]?.includes(lower)) ??
-    names.find((name) => beginsAlike(name.toLowerCase()))
-  );
-}

@@ -1,8 +1,8 @@
 // The entry "@firndb/client/projection". It needs the package pg.
 
 import type { Pool } from "pg";
+import { signal as abortSignal, checked } from "./arguments.js";
 import { type Firn, sessionOf } from "./firn.js";
-import { checkOptions } from "./options.js";
 import { checkPool } from "./projection/database.js";
 import { type Plan, type ProjectionDefinition, planOf } from "./projection/definition.js";
 import { Runner } from "./projection/runner.js";
@@ -33,15 +33,15 @@ export class Projection<E extends EventShape = EventShape, const T extends strin
    * restore of the store.
    */
   async run(options: { signal?: AbortSignal } = {}): Promise<void> {
-    checkOptions("run", options, { signal: 1 }, this.#session.transport.warn);
-    await new Runner(this.#session, this.#plan, this.#pool, options.signal, false).run();
+    const { signal } = checked("run", options, { signal: abortSignal });
+    await new Runner(this.#session, this.#plan, this.#pool, signal, false).run();
   }
 
   /** Builds the tables again from the first event, and resolves once they serve. */
   async rebuild(options: { signal?: AbortSignal } = {}): Promise<void> {
-    checkOptions("rebuild", options, { signal: 1 }, this.#session.transport.warn);
-    await new Runner(this.#session, this.#plan, this.#pool, options.signal, true).run();
-    options.signal?.throwIfAborted();
+    const { signal } = checked("rebuild", options, { signal: abortSignal });
+    await new Runner(this.#session, this.#plan, this.#pool, signal, true).run();
+    signal?.throwIfAborted();
   }
 
   /** Resolves once the tables include an append. See the function `waitFor`. */

@@ -18,11 +18,25 @@ import type { Transport } from "./transport.js";
 import type { CallOptions, Recorded } from "./types.js";
 import { decode, type Wire } from "./wire.js";
 
-/** An append as it is sent. */
+/** An append as it is sent. The `data` and `metadata` of its events are JSON text already. */
 export interface Body {
   events: Wire[];
   conditions: Wire[];
   schedules: Wire[];
+}
+
+/** Writes an append, one of its schedules, or an event. */
+function jsonOf(part: object): string {
+  let json = "{";
+  for (const name of Object.keys(part)) {
+    const value = (part as Wire)[name];
+    if (value === undefined) continue;
+    let text = value;
+    if (name === "events" || name === "schedules") text = `[${(value as Wire[]).map(jsonOf)}]`;
+    else if (name !== "data" && name !== "metadata") text = stringifyJson(value);
+    json += `${json.length > 1 ? ',"' : '"'}${name}":${text}`;
+  }
+  return `${json}}`;
 }
 
 /** The order in which the ids of events are derived and listed. Stored commands depend on it. */
@@ -47,7 +61,7 @@ export async function sendWithCause(
 ): Promise<Wire> {
   const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
   const send = async (form: Body) => {
-    const body = mark ? { ...form, command: mark } : form;
+    const body = jsonOf(mark ? { ...form, command: mark } : form);
     const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
     if (answer.last_unchecked) transport.warn(lastUnchecked(String(answer.last_unchecked)));
     return answer;
@@ -68,8 +82,8 @@ export async function sendWithCause(
   // Events without ids equal any stored ones, but scheduled events do not.
   const forms = [asStored, { ...asStored, events: first.events }, first];
   if (declared) forms.push(...forms.map(withVersionOne));
-  const distinct = new Map(forms.map((form) => [stringifyJson(form), form]));
-  distinct.delete(stringifyJson(sent));
+  const distinct = new Map(forms.map((form) => [jsonOf(form), form]));
+  distinct.delete(jsonOf(sent));
   for (const form of distinct.values()) {
     try {
       return await send(form);
@@ -111,9 +125,11 @@ async function beforeUpcasting(transport: Transport, body: Body, call: CallOptio
     const stored = await find(transport, byId);
     if (!stored || stored.schema === event.schema || stored.data instanceof Uint8Array) continue;
     const upcast = await find(transport, { ...byId, raw: false });
-    if (!upcast || content(upcast) !== content(event)) return body;
-    const { type, schema, data } = stored;
-    events[i] = { ...event, type, schema: schema || undefined, data: data ?? undefined };
+    const given = { ...event, data: parseJson(String(event.data ?? null)) };
+    if (!upcast || content(upcast) !== content(given)) return body;
+    const data =
+      stored.data === null || stored.data === undefined ? undefined : stringifyJson(stored.data);
+    events[i] = { ...event, type: stored.type, schema: stored.schema || undefined, data };
   }
   return { ...body, events };
 }

@@ -1,7 +1,7 @@
 import { DecodeError, errorOf, InvalidError } from "./errors.js";
 import { comparable, Decimal, isObject, parseJson, setField } from "./json.js";
 import { refuseRevision } from "./read.js";
-import { decodeAs, Field, pointer, type Shape } from "./shape.js";
+import { asStored, decodeAs, Field, pointer, type Shape } from "./shape.js";
 import { backOff, exactDate, formatPoint } from "./time.js";
 import type { Call, Transport } from "./transport.js";
 import type { AsOf, Position } from "./types.js";
@@ -62,6 +62,11 @@ function encodeArg(arg: unknown): unknown {
 function encodeArgs(args: SqlArgs): SqlArgs {
   if (!isObject(args)) return Array.isArray(args) ? args.map(encodeArg) : args;
   return Object.fromEntries(Object.entries(args).map(([name, arg]) => [name, encodeArg(arg)]));
+}
+
+/** For a watch, which sends them later, and again. */
+export function captureArgs(args: SqlArgs): SqlArgs {
+  return asStored(encodeArgs(args)) as SqlArgs;
 }
 
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {

@@ -65,6 +65,14 @@ export function exactDate(text: string): Date {
   return date;
 }
 
+/** The copy keeps the microseconds. */
+export function copyDate(date: Date): Date {
+  const text = WithText.of(date);
+  return text !== undefined && Date.parse(text) === date.getTime()
+    ? exactDate(text)
+    : new Date(date);
+}
+
 const nodeForm = "2026-03-01T12:00:00.000000Z";
 let lastDay = { text: "none", ms: 0 };
 

@@ -1,7 +1,6 @@
 // The client's side of tracing. Only "@firndb/client/opentelemetry" imports OpenTelemetry.
 
 import { isObject } from "./json.js";
-import { asStored } from "./shape.js";
 import type { Appended, Recorded } from "./types.js";
 
 /** The headers of W3C Trace Context, which events carry in their metadata. */
@@ -28,7 +27,7 @@ export const noTracing: Tracing = {
 
 /** Metadata that is no JSON object, or that has a trace already, stays as it is. */
 export function withTrace(metadata: unknown, trace: TraceContext): unknown {
-  const stored = asStored(metadata) ?? {};
+  const stored = metadata ?? {};
   return isObject(stored) && !("traceparent" in stored) ? { ...stored, ...trace } : metadata;
 }
 

@@ -59,7 +59,8 @@ export interface Call {
   method?: string;
   path: string;
   params?: Wire;
-  body?: unknown;
+  /** A string is JSON already. */
+  body?: object | string;
   /** Set for a change: the ids with which it can be repeated. */
   ids?: string[];
   idempotencyKey?: string;
@@ -220,7 +221,7 @@ export class Transport {
     if (!(timeout > 0))
       throw new InvalidError(`the timeout is ${timeout}; pass a positive number of milliseconds`);
     signal?.throwIfAborted();
-    const body = call.body === undefined ? undefined : stringifyJson(call.body);
+    const body = typeof call.body === "object" ? stringifyJson(call.body) : call.body;
     let deadline = performance.now() + timeout + (call.waitMs ?? 0);
     const failures = new Map<string, string>();
     let old: Map<string, OldNode> | undefined; // the addresses that are too old

@@ -90,9 +90,9 @@ export function decodeEvent(wire: Wire): Recorded {
   return event as unknown as Recorded;
 }
 
-/** Renames the members of an object. It keeps unknown ones, so that the node refuses them. */
+/** Renames the fields of an object, or returns it if none needs that. */
 export function snakeCase(value: object): Wire {
-  if (Object.keys(value).every((key) => key === key.toLowerCase())) return { ...value };
+  if (Object.keys(value).every((key) => key === key.toLowerCase())) return value as Wire;
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [
       key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),

@@ -1,3 +1,4 @@
+import { callback } from "./arguments.js";
 import { Batch, freshMs, type Held, type Lease, type Slot } from "./batch.js";
 import { causedByIfSupported } from "./cause.js";
 import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
@@ -105,7 +106,7 @@ export class Worker<E extends EventShape> {
     this.#events = session.events;
     this.#tracing = session.tracing;
     this.#group = group;
-    this.#handler = handler;
+    this.#handler = callback(handler, "its handler", "work") as Handler<E>;
     this.#options = options;
   }
 

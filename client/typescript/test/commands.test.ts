@@ -42,8 +42,8 @@ const fingerprint = async (commandInput: unknown) =>
   (await lookedUp({ stream: "order-1", commandInput })).get("input");
 
 test("fingerprints are those of the other clients", async () => {
-  for (const vector of vectors.targets) {
-    assert.equal((await lookedUp(vector)).get("target"), vector.fingerprint, vector.text);
+  for (const { fingerprint, text, ...target } of vectors.targets) {
+    assert.equal((await lookedUp(target)).get("target"), fingerprint, text);
   }
   for (const vector of vectors.inputs) {
     for (const text of vector.json) {

@@ -13,7 +13,7 @@ import { type TestContext, test } from "node:test";
 import type { TLSSocket } from "node:tls";
 import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
-import { Firn, UnavailableError } from "@firndb/client";
+import { Firn } from "@firndb/client";
 import { serve, transports } from "./helpers.js";
 
 const body = '{"position":7}';
@@ -80,10 +80,9 @@ test("the cluster's header is found among many", async (t) => {
 
 test("a line break in a header is not sent", async (t) => {
   const address = await serve(t, () => assert.fail("it was sent"));
-  const options = { token: "good", timeout: 20 };
-  const firn = new Firn(address, options);
-  options.token = "a\r\nX-Admin: yes";
-  await assert.rejects(firn.head(), UnavailableError);
+  const token = "a\r\nX-Admin: yes";
+  assert.throws(() => new Firn(address, { token }), /a line break/);
+  await assert.rejects(new Firn(address, { token: () => token }).head(), /invalid characters/);
 });
 
 test("nothing that a program has done to fetch is bypassed", async (t) => {

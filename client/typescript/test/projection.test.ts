@@ -226,7 +226,7 @@ for (const [message, misuse] of misuses) {
 }
 
 test("a handler may use savepoints, but not keep the client", async (t) => {
-  const { add, counting, counts, start, wait, warnings } = await prepare(t);
+  const { add, counting, counts, start, wait } = await prepare(t);
   let kept: pg.PoolClient | undefined;
   const also: Options["also"] = async (tx) => {
     kept = tx;
@@ -234,11 +234,55 @@ test("a handler may use savepoints, but not keep the client", async (t) => {
     await tx.query("SELECT 1/0").catch(() => tx.query("ROLLBACK TO SAVEPOINT s"));
     tx.release();
   };
-  start(counting({ also }));
+  const { ended } = start(counting({ also }));
   await wait(await add("aa"));
   assert.deepEqual(await counts(), { a: 2 });
   assert.throws(() => kept?.query("SELECT 1"), /after its handler had returned/);
-  assert.equal(warnings.at(-1)?.kind, "projection_late_query");
+  await assert.rejects(ended, { name: "ProjectionError", message: /may lack writes/ });
+});
+
+test("a late query of a failed attempt does not stop the runner", async (t) => {
+  const { add, counting, counts, start, wait } = await prepare(t);
+  let kept: pg.PoolClient | undefined;
+  const also: Options["also"] = (tx) => {
+    if (kept) return assert.throws(() => kept?.query("SELECT 1"), /had returned/);
+    kept = tx;
+    throw new Error("once");
+  };
+  const { end } = start(counting({ also }));
+  await wait(await add("a"));
+  await end();
+  assert.deepEqual(await counts(), { a: 1 });
+});
+
+test("a misspelt type stops the runner, but one without events does not", async (t) => {
+  const { add, category, counting, firn, start, wait } = await prepare(t);
+  const misspelt = { on: { Countet() {}, Archived() {} } };
+  const early = start(counting(misspelt)); // nothing shows the slip yet
+  await wait(await firn.append(`${category}-a`, [{ type: "Archived" }]));
+  await early.end();
+
+  const written = await add("a");
+  const refusal = { name: "ProjectionError", message: /did you mean "Counted".*declare a schema/ };
+  const inQuery = { query: [{ types: ["Countet"] }], on: {}, otherwise() {} };
+  const byPrefix = { ...misspelt, category: undefined, prefix: `${category}-` };
+  for (const slip of [misspelt, inQuery, byPrefix])
+    await assert.rejects(counting(slip).run(), refusal);
+
+  await firn.declareSchema({ type: "Countet", version: 1, category, schema: {} });
+  const { end } = start(counting({ on: { ...misspelt.on, Unheard() {} } }));
+  await wait(written);
+  await end();
+});
+
+test("a projection keeps the definition that it was given", async (t) => {
+  const { add, counting, counts, start, wait } = await prepare(t);
+  const [tables, types] = [["counts"], ["Counted"]];
+  const projection = counting({ tables, query: [{ types }] });
+  tables[0] = types[0] = "other";
+  start(projection);
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 1 });
 });
 
 test("a commit with a lost answer is not repeated, and lost connections end no process", async (t) => {
@@ -489,7 +533,7 @@ test("a lock does not keep it from stopping, nor a full pool a wait from ending"
 });
 
 test("mistakes in a definition", async (t) => {
-  const { counting, firn, sql, warnings } = await prepare(t);
+  const { counting, firn, sql } = await prepare(t);
   const mistakes: [Options, RegExp][] = [
     [{ name: "Orders" }, /"Orders" is not a valid name for a projection/],
     [{ tables: ['t"; --'], inPlace: true }, /is not a valid name for a table/],
@@ -500,16 +544,13 @@ test("mistakes in a definition", async (t) => {
     [{ version: 0 }, /version is 0/],
     [{ takeover: "3" }, /takeover is "3"/],
     [{ category: "" }, /category is empty/],
+    [{ onErasur() {} } as Options, /did you mean "onErasure"/],
+    [{ query: [{ types: ["Other"] }] }, /handler for Counted, but its query leaves/],
   ];
   for (const [options, message] of mistakes) assert.throws(() => counting(options), message);
   const client = new pg.Client() as unknown as pg.Pool;
   assert.throws(() => new Projection(firn, client, { name: "p", tables: ["t"] }), /pass a Pool/);
-  counting({ onErasur() {} } as Options);
-  assert.match(warnings[0]?.message ?? "", /did you mean "onErasure"/);
   counting({ query: [{ types: ["Other"] }, { tags: ["a"] }] });
-  assert.equal(warnings.length, 1);
-  counting({ query: [{ types: ["Other"] }] });
-  assert.match(warnings[1]?.message ?? "", /handler for Counted, but its query leaves/);
   const setup = (tx: pg.PoolClient) => tx.query("CREATE TABLE counts (n INTEGER)");
   await assert.rejects(counting({ setup }).run(), /has not created the table counts_1/);
   assert.deepEqual(await sql("SELECT * FROM firn_projections"), []);

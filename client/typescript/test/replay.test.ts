@@ -129,9 +129,12 @@ test("fold: one that is unknown, fails or does not fit decides nothing", async (
 test("a decider whose parts would be ignored is refused", async () => {
   const { initial, evolve } = byLast;
   const cases: [unknown, RegExp][] = [
-    [{ fold: "nope", initial, evolve }, /the fold "nope" is given with initial; leave/],
-    [{ fold: "count", last: true }, /is given with last/],
-    [{ fold: "count", shap: byFold.shape }, /is given with shap/],
+    [
+      { fold: "nope", initial, evolve },
+      /the fold "nope" has no option "initial"; it takes fold, shape/,
+    ],
+    [{ fold: "count", last: true }, /has no option "last"/],
+    [{ fold: "count", shap: byFold.shape }, /did you mean "shape"/],
     [{ fold: "count", extra: "allow" }, /pass "ignore"/],
     [{ fold: undefined }, /pass the functions initial and evolve, or a fold's name/],
     [{ fold: "" }, /or a fold's name/],
@@ -145,13 +148,11 @@ test("a decider whose parts would be ignored is refused", async () => {
   }
 });
 
-test("a decider and a command may have other fields of the same names", async () => {
+test("a decider may have other fields of the same names", async () => {
   await fill("no-own", 2);
   const count = ({ n }: { n: number }) => ({ n: n + 1 });
   const decider: unknown = { initial: byLast.initial, evolve: count, fold() {}, last() {} };
-  const command = { stream: "no-own", first: "Ann", last: "Lee" };
-  assert.deepEqual((await next(decider as Source, command)).seen, [2]);
-  assert.deepEqual(warnings.splice(0), ["unknown_option", "unknown_option"]);
+  assert.deepEqual((await next(decider as Source, { stream: "no-own" })).seen, [2]);
 });
 
 test("last: earlier events may be hidden, but the last one must not be", async () => {

@@ -74,7 +74,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     );
   },
   streams: async (firn, step) => (await all(firn.streams(options(step)))).map((s) => s.stream),
-  state: (firn, step) => firn.state(step.stream, options(step)),
+  state: (firn, { stream, ...step }) => firn.state(stream, options(step)),
   delete: (firn, step) => firn.delete(step.stream),
   tombstone: (firn, step) => firn.tombstone(step.stream),
   truncate: (firn, { stream, before }) => firn.truncate(stream, { before }),
@@ -287,9 +287,11 @@ function point(at: Data): Data {
   return typeof at === "number" ? { position: at } : at;
 }
 
-function options({ at, query, page_size, command_id, fold, last, ...step }: Data): Data {
+/** Returns the fields of a step that are options of its call. */
+function options({ at, query, page_size, command_id, ...step }: Data): Data {
+  const { stream, category, prefix, backwards, limit, checkpoint, erasures } = step;
   return {
-    ...step,
+    ...{ stream, category, prefix, backwards, limit, checkpoint, erasures },
     at: point(at),
     query: query?.items,
     pageSize: page_size,

@@ -17,7 +17,7 @@ import {
 } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { z } from "zod";
-import { all, inCheckout } from "./helpers.js";
+import { inCheckout } from "./helpers.js";
 
 const { addresses, stop } = await startFirn();
 after(stop);
@@ -102,13 +102,19 @@ test("the classes of an input count as in the other clients", async () => {
   }
 });
 
-test("a minified class is reported once", async () => {
-  const { firn, warnings } = client();
+test("a class whose name does not tell it from others is refused", async () => {
+  const { firn } = client();
+  const decide = (commandInput: unknown) =>
+    firn.decide(counter, { stream: "a-1", commandId: newId(), commandInput }, () => []);
   class e extends Amount {}
-  for (const commandId of ["m1", "m2"])
-    await firn.decide(counter, { stream: "a-1", commandId, commandInput: new e() }, () => []);
-  assert.equal(warnings.length, 1);
-  assert.match(String(warnings), /"e".*inputName/);
+  await assert.rejects(decide(new e()), { name: "InvalidError", message: /"e".*inputName/ });
+  await decide(new Transfer());
+  const namesake = new (class Transfer extends Amount {})();
+  await assert.rejects(decide(namesake), /another class has too/);
+  class f extends Amount {
+    static inputName = "Fee";
+  }
+  await decide(new f());
 });
 
 test("a state may have new fields, but no misspelt ones", async () => {
@@ -135,25 +141,6 @@ test("a state may have new fields, but no misspelt ones", async () => {
       );
     }
   }
-});
-
-test("an unknown option warns once", async () => {
-  const { firn, warnings } = client({ timeot: 5 } as object);
-  for (let i = 0; i < 2; i++)
-    await firn.append("o-1", [{ type: "T" }], { expectedRevision: 0 } as object);
-  await firn.sql("SELECT 1", [], { asOf: "start" } as object);
-  await all(firn.read({ stream: "o-1", page_size: 1, unset: undefined } as object));
-  await firn
-    .withToken("any")
-    .head({ colour: 1 } as object)
-    .catch(() => {});
-  assert.deepEqual(warnings, [
-    'new Firn ignores the unknown option "timeot"; did you mean "timeout"?',
-    'append ignores the unknown option "expectedRevision"; did you mean "expect"?',
-    'sql ignores the unknown option "asOf"; did you mean "at"?',
-    'read ignores the unknown option "page_size"; did you mean "pageSize"?',
-    'head ignores the unknown option "colour"; it takes signal, timeout, waitFor, local, at',
-  ]);
 });
 
 test("a new stream's state can be the initial one", async () => {

@@ -83,7 +83,8 @@ test("the token goes neither to plain http nor to another cluster", async () => 
 test("an erasure is not sent if its prefix would get lost", async () => {
   const firn = new Firn(first, { fetch: () => assert.fail("it was sent") });
   for (const prefix of ["", undefined, null]) {
-    await assert.rejects(firn.erase({ subject: "a:1", prefix: prefix as string }), /is empty/);
+    const erasing = firn.erase({ subject: "a:1", prefix: prefix as string });
+    await assert.rejects(erasing, /is empty|null as prefix/);
   }
   const options = { purge: true, prefix: "a-" };
   await assert.rejects(firn.erase({ subject: "a:1" }, options), /in the first argument/);

@@ -57,7 +57,7 @@ export class Applier {
             }
             ms = performance.now() - began;
           },
-          this.#warnOfLateQuery,
+          this.#sets.onLateQuery,
         );
       });
     } catch (error) {
@@ -98,12 +98,6 @@ export class Applier {
     const event = { stream, type, position, revision, attempts };
     throw Object.assign(new HandlerError(message, { cause }), event);
   }
-
-  /** The application may swallow the query's own error. */
-  readonly #warnOfLateQuery = () => {
-    const message = `projection ${this.#plan.name} has refused a query that came after its handler had returned, so its tables may lack writes; await each query, and rebuild the projection`;
-    this.#warn({ kind: "projection_late_query", message });
-  };
 
   #warnIfKept(set: TableSet, { position, erasure }: Erased): void {
     const isYounger = this.created?.number === set.number && position <= this.created.head;

@@ -102,12 +102,12 @@ export class Transaction {
   async lend(
     views: readonly string[],
     use: (client: PoolClient) => unknown,
-    onLate?: () => void,
+    onLate: () => void,
   ): Promise<void> {
-    let isLent = true;
+    let [isLent, hasReturned] = [true, false];
     const query = (...args: [string | { text?: string }]) => {
       if (!isLent) {
-        onLate?.();
+        if (hasReturned) onLate(); // after a failure, nothing is committed
         throw new Error(
           "a query came after its handler had returned; await each query, and rebuild the projection",
         );
@@ -125,6 +125,7 @@ export class Transaction {
     await this.rows(sql.forbidCommit);
     try {
       await use(Object.assign(Object.create(this.#client), { query, release() {} }));
+      hasReturned = true;
     } finally {
       isLent = false;
     }

@@ -1,10 +1,20 @@
 // What a projection is: its tables, the events that it selects, and its handlers.
 
 import type { PoolClient } from "pg";
+import {
+  any,
+  callback,
+  checked,
+  flag,
+  type Known,
+  number,
+  query as queryKind,
+  text,
+  texts,
+} from "../arguments.js";
 import { faultOf, InvalidError } from "../errors.js";
 import { typed } from "../events.js";
 import type { Erased, Followed, StreamChange } from "../follow.js";
-import { checkOptions, type Known } from "../options.js";
 import type { Session } from "../session.js";
 import { isDurationText, millis } from "../time.js";
 import type { Duration, EventShape, Query, Recorded, TypeName } from "../types.js";
@@ -66,6 +76,7 @@ export interface Plan {
   dropAfterMs: number;
   /** The parameters that select the events. */
   filter: Wire;
+  /** Those that the handlers and the query name. */
   types: string[];
   handlesErasures: boolean;
   setup: ProjectionDefinition["setup"];
@@ -73,14 +84,15 @@ export interface Plan {
 }
 
 const known: Known<ProjectionDefinition> = {
-  ...{ name: 1, version: 1, category: 1, prefix: 1, query: 1, tables: 1, setup: 1, inPlace: 1 },
-  ...{ on: 1, otherwise: 1, onErasure: 1, onChange: 1, attempts: 1, takeover: 1, dropAfter: 1 },
+  ...{ name: text, version: number, category: text, prefix: text, query: queryKind },
+  ...{ tables: texts, inPlace: flag, attempts: number, takeover: any, dropAfter: any },
+  ...{ setup: callback, on: any, otherwise: callback, onErasure: callback, onChange: callback },
 };
 
 const weekMs = 7 * 86_400_000;
 
-export function planOf(definition: ProjectionDefinition, { events, transport }: Session): Plan {
-  checkOptions("new Projection", definition, known, transport.warn);
+export function planOf(given: ProjectionDefinition, { events }: Session): Plan {
+  const definition = checked("new Projection", given, known);
   const { name, tables, setup, inPlace = false, otherwise, onErasure, onChange } = definition;
   checkNames(name, tables, inPlace);
   if (!setup && !inPlace) {
@@ -115,10 +127,11 @@ export function planOf(definition: ProjectionDefinition, { events, transport }: 
   for (const type of types) {
     if (!query || query.some((item) => !item.types?.length || item.types.includes(type))) continue;
     const message = `projection ${name} has a handler for ${type}, but its query leaves that type out; add it there`;
-    transport.warn({ kind: "unknown_type", message });
+    throw new InvalidError(message);
   }
   return {
-    ...{ name, tables, inPlace, types, setup, handle },
+    ...{ name, tables, inPlace, setup, handle },
+    types: [...new Set([...types, ...(query ?? []).flatMap((item) => item.types ?? [])])],
     version: count("version", definition.version ?? 1),
     attempts: count("attempts", definition.attempts ?? 8),
     takeoverMs: duration("takeover", definition.takeover ?? 3000),

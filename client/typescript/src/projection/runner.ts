@@ -6,7 +6,6 @@
 // commit that failed may have taken effect.
 
 import type { Pool } from "pg";
-import { askAboutTypes } from "../check-types.js";
 import { FirnError, OtherHistoryError } from "../errors.js";
 import type { Session } from "../session.js";
 import { pause, waitAtMost } from "../time.js";
@@ -18,6 +17,7 @@ import { Moved, ProjectionError } from "./errors.js";
 import { type Page, readHead, readPage, type Stamp } from "./page.js";
 import { Replacement } from "./replacement.js";
 import { live, lost, noHistory, Sets, type TableSet } from "./sets.js";
+import { checkTypes } from "./types.js";
 
 const lockedQuietMs = 10_000;
 
@@ -32,6 +32,7 @@ export class Runner {
   readonly #replacement: Replacement;
   readonly #beatMs: number;
 
+  #hasCheckedTypes = false;
   #hasOwnTables = false;
   #lockedSince: number | undefined;
   /** Another run's row, and since when it is so. */
@@ -85,6 +86,7 @@ export class Runner {
           await (isLocked(error) ? this.#afterLock() : this.#afterError(error, ++failures));
         }
       }
+      this.#sets.checkNoLateQuery();
     } finally {
       for (const set of [this.#claimed, this.#replacement.paused]) {
         // If this fails, the others wait for `takeover`.
@@ -122,6 +124,7 @@ export class Runner {
     const page = await this.#read(set);
     if (page.position > set.position) {
       const failures = await this.#applier.apply(set, page);
+      this.#sets.checkNoLateQuery();
       if (failures > 0) {
         await this.#beatDuring((signal) => pause(backoffMs(failures), signal));
         this.#set = undefined;
@@ -162,6 +165,11 @@ export class Runner {
 
   /** Returns the set to fill, and creates it if there is none. */
   async #find(): Promise<TableSet> {
+    if (!this.#hasCheckedTypes && this.#plan.types.length > 0) {
+      await this.#ask(readHead); // it waits out an outage, which the check does not
+      await this.#ask((transport, signal) => checkTypes(transport, this.#plan, signal));
+      this.#hasCheckedTypes = true;
+    }
     if (!this.#hasOwnTables) await this.#sets.createOwnTables();
     this.#hasOwnTables = true;
     const sets = await this.#sets.read();
@@ -173,11 +181,6 @@ export class Runner {
       return found;
     }
     const head = await this.#ask(readHead);
-    const { name, filter, types } = this.#plan;
-    if (types.length > 0) {
-      const category = String(filter.category ?? "");
-      await askAboutTypes(this.#session, category, types, [], `projection ${name}`).catch(() => {});
-    }
     const created = await this.#sets.create(sets, anew);
     this.#goal = this.#applier.created = { number: created.number, head };
     return created;
@@ -235,6 +238,7 @@ export class Runner {
   }
 
   async #beatIfDue(): Promise<void> {
+    this.#sets.checkNoLateQuery();
     const set = this.#set;
     if (!set || performance.now() < this.#beatAt) return;
     this.#beatAt = performance.now() + this.#beatMs;

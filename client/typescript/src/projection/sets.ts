@@ -49,11 +49,24 @@ export class Sets {
   readonly #plan: Plan;
   readonly #name: string;
   readonly #pool: Pool;
+  #hadLateQuery = false;
 
   constructor(plan: Plan, pool: Pool) {
     this.#plan = plan;
     this.#name = plan.name;
     this.#pool = pool;
+  }
+
+  /** The application may swallow the query's own error, so the run has to fail too. */
+  readonly onLateQuery = () => {
+    this.#hadLateQuery = true;
+  };
+
+  checkNoLateQuery(): void {
+    if (!this.#hadLateQuery) return;
+    throw new ProjectionError(
+      `projection ${this.#name} has refused a query that came after its handler had returned, so its tables may lack writes; await each query, and rebuild the projection`,
+    );
   }
 
   transact<R>(work: (tx: Transaction) => Promise<R>): Promise<R> {
@@ -143,7 +156,11 @@ export class Sets {
       }
       if (inPlace) await this.#empty(tx, current, rebuild);
       const names = namesOf(created);
-      await tx.lend(state === "building" ? tables : [], (client) => setup?.(client, names));
+      await tx.lend(
+        state === "building" ? tables : [],
+        (client) => setup?.(client, names),
+        this.onLateQuery,
+      );
       for (const [table, real] of Object.entries(names)) {
         if (await tx.exists(real.replaceAll('"', ""))) continue;
         const remedy = inPlace

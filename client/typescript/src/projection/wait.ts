@@ -1,6 +1,7 @@
 import type { Pool } from "pg";
+import { checked } from "../arguments.js";
 import { InvalidError, TimeoutError } from "../errors.js";
-import { checkOptions } from "../options.js";
+import { call } from "../options.js";
 import { formatTime, pause, waitAtMost } from "../time.js";
 import type { CallOptions, Position } from "../types.js";
 import { checkPool, transact } from "./database.js";
@@ -28,13 +29,12 @@ export async function waitFor(
   written: Written,
   options: CallOptions = {},
 ): Promise<number> {
-  checkOptions("waitFor", options, { signal: 1, timeout: 1 });
   if (typeof written?.position !== "number") {
     throw new InvalidError(`cannot wait for ${written}; pass an append's result, or { position }`);
   }
   const { position, time } = written;
-  const { signal, timeout = 30_000 } = options;
-  if (!(typeof timeout === "number" && timeout >= 0)) {
+  const { signal, timeout = 30_000 } = checked("waitFor", options, call);
+  if (timeout < 0) {
     throw new InvalidError(`the timeout is ${JSON.stringify(timeout)}; pass milliseconds`);
   }
   const micros = time instanceof Date ? microsOf(formatTime(time)) : 0;

@@ -1,5 +1,6 @@
+import { any, checked, flag, type Known, number } from "../arguments.js";
 import { newId } from "../ids.js";
-import { checkOptions, type Known, transportOptions } from "../options.js";
+import { transportOptions } from "../options.js";
 import { exactDate, formatDuration } from "../time.js";
 import { Transport, type TransportOptions } from "../transport.js";
 import type { Duration } from "../types.js";
@@ -39,21 +40,15 @@ export function testControls(
   addresses: string | readonly string[],
   options: TransportOptions = {},
 ): TestControls {
-  const transport = new Transport(addresses, options);
-  checkOptions("testControls", options, transportOptions, transport.warn);
+  const transport = new Transport(addresses, checked("testControls", options, transportOptions));
   return {
     async now() {
       const clock: { now: string } = await transport.forOperation().send({ path: "clock" }, {});
       return exactDate(clock.now);
     },
     async advance(by, how = {}) {
-      checkOptions(
-        "advance",
-        how,
-        { groups: 1, jump: 1 } satisfies Known<AdvanceOptions>,
-        transport.warn,
-      );
-      const { groups = [], jump = false } = how;
+      const known: Known<AdvanceOptions> = { groups: any, jump: flag };
+      const { groups = [], jump = false } = checked("advance", how, known);
       const body = { by: formatDuration(by), groups: [groups].flat(), jump };
       const call = {
         method: "POST",
@@ -67,9 +62,8 @@ export function testControls(
       return exactDate(clock.now);
     },
     async waitUntilIdle(groups, how = {}) {
-      checkOptions("waitUntilIdle", how, { timeout: 1 }, transport.warn);
-      const { timeout = 20_000 } = how;
-      const call = { path: "idle", params: { group: groups }, waitMs: timeout };
+      const { timeout = 20_000 } = checked("waitUntilIdle", how, { timeout: number });
+      const call = { path: "idle", params: { group: [groups].flat() }, waitMs: timeout };
       const left: Idle & { next_retry?: string } = await transport.forOperation().send(call, {});
       const { parked, retrying, next_retry } = left;
       return { parked, retrying, ...(next_retry && { nextRetry: exactDate(next_retry) }) };

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
-import { isEvent } from "../append.js";
+import { encode } from "../append.js";
+import { checked, copyOf, type Known, object, text } from "../arguments.js";
 import type { Decision } from "../decide.js";
 import { InvalidError } from "../errors.js";
 import { type Events, typed } from "../events.js";
 import { newId } from "../ids.js";
-import type { Decider } from "../load.js";
+import { checkedDecider, type Decider } from "../load.js";
 import type { DeclaredFold } from "../load-fold.js";
-import { checkOptions, type Known } from "../options.js";
+import { fieldsOf } from "../options.js";
 import { asStored } from "../shape.js";
 import type { EventShape, NewEvent, Recorded, Write } from "../types.js";
 import { startFirn } from "./server.js";
@@ -28,15 +29,14 @@ export interface GivenOptions<E extends EventShape = EventShape> {
  * A decider needs no server. For a declared fold, each case starts a temporary store of its own.
  */
 export function given<S, E extends EventShape>(
-  decider: Decider<S, E> | DeclaredFold<S>,
-  past: readonly NewEvent<NoInfer<E>>[] = [],
-  options: GivenOptions<NoInfer<E>> = {},
+  givenDecider: Decider<S, E> | DeclaredFold<S>,
+  givenPast: readonly NewEvent<NoInfer<E>>[] = [],
+  givenOptions: GivenOptions<NoInfer<E>> = {},
 ) {
-  checkOptions("given", options, {
-    events: 1,
-    definitions: 1,
-    stream: 1,
-  } satisfies Known<GivenOptions>);
+  const decider = checkedDecider(givenDecider);
+  const past = copyOf(givenPast).map((event) => checked("an event", event, fieldsOf.stored));
+  const known: Known<GivenOptions> = { events: object, definitions: text, stream: text };
+  const options = checked("given", givenOptions, known);
   const { events } = options;
   const stream = options.stream ?? ("evolve" in decider ? defaultStream : onlyStream(past));
   const load = async () => {
@@ -48,13 +48,14 @@ export function given<S, E extends EventShape>(
     when(decision: Decision<S, E>) {
       const run = async (state: Promise<S>) => {
         const writes = await decision(await state);
-        for (const event of writes.flatMap(eventsOf)) events?.stamp({ stream, ...event });
+        encode(writes, { stream, declared: events }); // it refuses what a client would
         return writes;
       };
       return {
         /** The decision returns exactly these writes. */
         async expect(writes: readonly Write<E>[]): Promise<void> {
-          assert.deepEqual(await run(load()), writes);
+          const expected = copyOf(writes);
+          assert.deepEqual(await run(load()), expected);
         },
         /** The decision throws an error of this class, or with such a message. */
         async throws(expected: RegExp | (new (...args: never[]) => Error)): Promise<void> {
@@ -101,11 +102,6 @@ async function foldInStore<S, E extends EventShape>(
   } finally {
     await stop();
   }
-}
-
-function eventsOf(write: Write): readonly NewEvent[] {
-  if (isEvent(write)) return [write];
-  return "schedule" in write ? write.events : [];
 }
 
 /** Data passes through JSON, so that a Date in it becomes text as it would in the store. */

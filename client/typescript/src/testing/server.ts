@@ -1,6 +1,6 @@
+import { checked, flag, type Known, number, object, text, texts } from "../arguments.js";
 import type { Events } from "../events.js";
 import { Firn } from "../firn.js";
-import { checkOptions, type Known } from "../options.js";
 import type { EventShape } from "../types.js";
 import { findBinary } from "./binary.js";
 import { type TestControls, testControls } from "./controls.js";
@@ -33,19 +33,15 @@ export interface TestFirn<E extends EventShape = EventShape> extends TestControl
 }
 
 const known: Known<StartOptions> = {
-  binary: 1,
-  nodes: 1,
-  testClock: 1,
-  args: 1,
-  definitions: 1,
-  events: 1,
+  ...{ binary: text, nodes: number, testClock: flag },
+  ...{ args: texts, definitions: text, events: object },
 };
 
 /** Starts a throw-away store without events on free loopback ports. */
 export async function startFirn<E extends EventShape = EventShape>(
   options: StartOptions<E> = {},
 ): Promise<TestFirn<E>> {
-  checkOptions("startFirn", options, known);
+  checked("startFirn", options, known);
   const { binary = findBinary(), args = [], definitions, events } = options;
   const clock = options.testClock ? ["--test-clock"] : [];
   const { nodes, stop } = await firnUp(binary, [
