@@ -601,17 +601,31 @@ def test_an_event_that_no_handler_can_take_is_not_skipped(
         bench.db.project(counting(bench, name, attempts=1), bench.database)
 
 
-def test_types_are_taken_as_text_and_a_misspelt_one_warns(
-    bench: Bench, db: Firn, name: str, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_types_are_taken_as_text(bench: Bench, db: Firn, name: str) -> None:
     projection, seen = counting(bench, name), list[str]()
-    for type in ('a,"b"', "Shipped", *(f"{i:0100}" for i in range(50))):  # too many for a URL
+    for type in ('a,"b"', *(f"{i:0100}" for i in range(50))):  # too many for a URL
         projection.on(type)(lambda _, event, __: seen.append(event.type))
-    done = db.append(*[NewEvent(f"{name}-a", type) for type in ("a", 'a,"b"', "Shiped")])
+    done = db.append(*[NewEvent(f"{name}-a", type) for type in ("a", 'a,"b"')])
     bench.start(projection)
     bench.wait_for(done)
     assert seen == ['a,"b"']
-    assert f"projection counting on the category {name} names a type that matches nothing" in caplog.text
+
+
+def test_a_misspelt_type_stops_the_runner_until_it_is_declared(bench: Bench, db: Firn, name: str) -> None:
+    projection = counting(bench, name)
+    for type in ("Shiped", "Returned"):  # no event has them, and only one resembles another type
+        projection.on(type)(lambda *_: None)
+    db.append(NewEvent(f"{name}-a", "Shipped"))
+    done = add(db, name, "a")
+    with pytest.raises(ProjectionError, match=r'"Shiped"; did you mean "Shipped".*declare a schema'):
+        bench.db.project(projection, bench.database)
+    by_query = counting(bench, name, query=firn.Query(types=["Counted", "Shiped"]))
+    with pytest.raises(ProjectionError, match='did you mean "Shipped"'):
+        bench.db.project(by_query, bench.database)
+    db.declare_schema(name, {"type": "Shiped", "version": 1, "category": name, "schema": {}})
+    bench.start(projection)
+    bench.wait_for(done)
+    assert counts(bench) == {"a": 1}
 
 
 @on("psycopg", "psycopg-asyncio")
@@ -655,11 +669,10 @@ def test_it_stops_while_the_store_is_unreachable(bench: Bench, name: str) -> Non
     runner.end()
 
 
-def test_a_query_that_excludes_a_handler_warns(bench: Bench, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_query_that_excludes_a_handler_is_refused(bench: Bench) -> None:
     counting(bench, "c", query=firn.Query(types="Other") | firn.Query(tags="a"))
-    assert warnings(caplog) == []
-    counting(bench, "c", query=firn.Query(types="Other"))
-    assert "handler for Counted, but its query leaves that type out" in caplog.text
+    with pytest.raises(ValueError, match="handler for Counted, but its query leaves that type out"):
+        counting(bench, "c", query=firn.Query(types="Other"))
 
 
 def test_mistakes_in_a_definition(db: Firn) -> None:

@@ -82,6 +82,7 @@ class ByMode(BaseModel):
         (Annotated[datetime, for_json(lambda at: int(at.timestamp()))], NOON),
         (list[Annotated[datetime, for_json(datetime.timestamp)]], [NOON + timedelta(seconds=0.5)]),
         (Annotated[Decimal, for_json(str)], LONG),
+        (Annotated[Decimal, for_json(lambda amount: f"{amount:.2f}")], Decimal("1.1")),
         (Annotated[SecretStr, for_json(SecretStr.get_secret_value)], SecretStr("s")),
         (Coded, Coded(blob=b"\xff\x00", wait=timedelta(seconds=1.5))),
         (ByMode, ByMode(at=NOON)),
@@ -101,10 +102,10 @@ def test_serializers_for_json_are_used(annotation: Any, value: Any) -> None:
         (Annotated[Decimal, for_json(lambda amount: f"{amount:.2f}")], Decimal("1.105")),
     ],
 )
-def test_a_serializer_may_lose_something(annotation: Any, value: Any) -> None:
+def test_a_serializer_that_loses_something_is_refused(annotation: Any, value: Any) -> None:
     instance = holder("pydantic", annotation)(v=value)
-    with pytest.warns(firn.FirnWarning, match="serializer.*/v"):
-        assert stored(instance) == instance.model_dump_json()
+    with pytest.raises(ValueError, match=r"serializer loses data: /v.*round the value"):
+        stored(instance)
 
 
 def test_a_serializer_that_cannot_be_read_back_is_left_out() -> None:

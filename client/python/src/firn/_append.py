@@ -11,7 +11,7 @@ from ._effects import Operation
 from ._ids import command_uuid, derive_id, parse_node_uuid
 from ._json import Json
 from ._origin import current_origin
-from ._parts import NewEvent, Part, encode
+from ._parts import NewEvent, Part, captured, encode
 from ._points import Position, Revision
 from ._repeat import earlier_forms
 from ._session import Call, Session
@@ -53,6 +53,7 @@ def append(session: Session, *parts: Part, command_id: str | UUID | None = None)
 
 def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: Json) -> Operation[Appended]:
     """`mark` is what a node compares to tell a retry from another command. It may be empty."""
+    parts = [captured(part) for part in parts]
     body = encode(parts, command, current_origin())
     yield from warn_of_types(session, body)
     try:

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Sequence
 from copy import copy
 from functools import wraps
+from inspect import markcoroutinefunction
 from typing import Any, Concatenate, TypeForm
 from uuid import UUID
 
@@ -44,11 +45,25 @@ from .projection._runner import Runner
 def _method[**P, T = Any](
     operation: Callable[Concatenate[Session, P], Operation[T]],
 ) -> Callable[Concatenate[AsyncFirn, P], Coroutine[Any, Any, T]]:
+    """An `async def` would read its arguments only once it is awaited, when they may have changed."""
+
+    @markcoroutinefunction
     @wraps(operation)
-    async def method(self: AsyncFirn, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return await Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
+    def method(self: AsyncFirn, /, *args: P.args, **kwargs: P.kwargs) -> Coroutine[Any, Any, T]:
+        try:
+            steps = operation(self._session.for_operation(), *args, **kwargs)
+            rest = Driver(self._connections).run(steps, next(steps))
+        except Exception as error:  # `gather` and `create_task` expect it from the coroutine
+            rest = _raise(error)
+        # Python shows this name if the call is never awaited.
+        rest.__qualname__ = operation.__name__  # type: ignore[attr-defined]
+        return rest
 
     return method
+
+
+async def _raise(error: Exception) -> Any:
+    raise error
 
 
 def _iterator[**P, T = Any](
@@ -76,6 +91,7 @@ def _reader[**P, T = Any](
 class AsyncFirn:
     """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions.
 
+    A call reads its arguments before it returns, and sends nothing until it is awaited.
     A function for `token` may be async. A plain one runs in a thread.
     """
 
@@ -93,7 +109,7 @@ class AsyncFirn:
         self._session = Session(
             addresses, choose_token(token, tls_cert), timeout, in_task, expected_id(cluster_id)
         )
-        self._connections = new_connections(tls_context(tls_ca, tls_cert, tls_key))
+        self._connections = new_connections(tls_context(self._session, tls_ca, tls_cert, tls_key))
         self._owns_connections = True
 
     def with_token(self, token: str | TokenFunction) -> AsyncFirn:

@@ -11,6 +11,7 @@ import httpx
 from ._async_direct import AsyncDirectConnection
 from ._connections import Connections, Pool
 from ._effects import (
+    Captured,
     Effect,
     Emit,
     EndTurn,
@@ -71,9 +72,10 @@ class Driver:
     def __init__(self, connections: Connections[Connection]) -> None:
         self._connections = connections
 
-    async def run[T](self, operation: Operation[T]) -> T:
+    async def run[T](self, operation: Operation[T], first: Effect | None = None) -> T:
+        """`first` is the effect that the operation has already yielded."""
         try:
-            step = next(operation)
+            step = first or next(operation)
             while True:
                 try:
                     result = await self._do(step)
@@ -124,6 +126,8 @@ class Driver:
     async def _do(self, effect: Effect) -> object:
         if type(effect) is Send:
             return await self._send(effect.request)
+        if type(effect) is Captured:
+            return None
         if type(effect) is TakeTurn:
             return self._enter(effect.queue) or await self._wait_for_turn(effect)
         if type(effect) is EndTurn:

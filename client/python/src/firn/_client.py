@@ -96,7 +96,7 @@ class Firn:
         self._session = Session(
             addresses, choose_token(token, tls_cert), timeout, in_thread, expected_id(cluster_id)
         )
-        self._connections = new_connections(tls_context(tls_ca, tls_cert, tls_key))
+        self._connections = new_connections(tls_context(self._session, tls_ca, tls_cert, tls_key))
         self._owns_connections = True
 
     def with_token(self, token: str | Callable[[], str]) -> Firn:

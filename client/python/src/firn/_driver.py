@@ -12,6 +12,7 @@ import httpx
 from ._connections import Connections, Pool
 from ._direct import DirectConnection
 from ._effects import (
+    Captured,
     Effect,
     Emit,
     EndTurn,
@@ -124,6 +125,8 @@ class Driver:
     def _do(self, effect: Effect) -> object:
         if type(effect) is Send:
             return self._send(effect.request)
+        if type(effect) is Captured:
+            return None
         if type(effect) is TakeTurn:
             return self._take_turn(effect)
         if type(effect) is EndTurn:

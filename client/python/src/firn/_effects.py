@@ -12,6 +12,13 @@ from ._signals import Signal
 from ._stop import Stop
 
 
+class Captured:
+    """Does nothing. It comes once an operation has read its arguments, and before its time begins to count.
+
+    AsyncFirn runs an operation up to its first effect at once, and the rest when it is awaited.
+    """
+
+
 @dataclass
 class Send:
     """Gives the response, or raises httpx's error. Receive reads the body of a successful stream."""
@@ -95,7 +102,8 @@ class Emit[T]:
 
 
 Effect = (
-    Send
+    Captured
+    | Send
     | Receive
     | TakeTurn
     | EndTurn

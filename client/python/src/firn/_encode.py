@@ -17,7 +17,6 @@ from ._json import dumps, loads
 from ._misfit import Misfit, child
 from ._plain_classes import is_plain
 from ._stored import marks_of
-from ._warnings import FirnWarning, warn
 
 _Scalar = str | int | float | Decimal | date | UUID | None
 _Dump = Callable[[object, str], Any]
@@ -42,8 +41,10 @@ def encode_instance(instance: object) -> Any:
     with suppress(Misfit):
         data = _plain(instance, "")
         if dumps(_plain(_read_back(instance, data), "")) == dumps(data):
-            warn(FirnWarning(f"a serializer of {name} loses data: {misfit}", "lossy_serializer"))
-            return data
+            raise ValueError(
+                f"this {name} cannot be stored, because a serializer loses data: {misfit};"
+                " round the value before you append, or remove the serializer"
+            )
     return unserialized
 
 

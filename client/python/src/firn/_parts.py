@@ -1,8 +1,8 @@
 """The parts of an atomic append: events, conditions, and changes of schedules."""
 
 from base64 import b64encode
-from collections.abc import Iterable, Sequence
-from dataclasses import KW_ONLY, dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, replace
 from datetime import datetime
 from typing import Any
 from uuid import UUID
@@ -11,7 +11,7 @@ from ._classes import Instance, Types, declaration_of, is_declared, is_record, t
 from ._encode import encode_instance
 from ._events import Query, names
 from ._ids import derive_id, schedule_id
-from ._json import Json, present
+from ._json import Encoded, Json, dumps, present
 from ._origin import NO_ORIGIN, Origin
 from ._points import Expect, Position, checked_expect, position_of
 from ._recurrence import Cron, Due, Every, encode_timing, format_due
@@ -150,6 +150,33 @@ def decided(parts: Iterable[Part]) -> list[Part]:
     if parts is None or isinstance(parts, Part):
         raise TypeError(f"the decision returned {parts!r}; return a list of parts, or [] to append nothing")
     return list(parts)
+
+
+class EncodedInstance(Encoded):
+    """The data of a typed event."""
+
+
+def captured(part: Any) -> Any:
+    """Returns the part with its content as JSON, which the caller cannot change during retries."""
+    if isinstance(part, SetSchedule):
+        return replace(part, parts=[captured(inner) for inner in part.parts])
+    if not isinstance(part, NewEvent):
+        return part
+    event = object.__new__(NewEvent)  # `replace` would take several times as long
+    fields, data, metadata = event.__dict__, part.data, part.metadata
+    fields.update(part.__dict__)
+    is_typed = is_declared(type(data))
+    fields["data"] = EncodedInstance(dumps(encode_instance(data))) if is_typed else _fixed(data)
+    if metadata is not None:  # an object stays one, so that the trace can be added
+        is_object = isinstance(metadata, Mapping)
+        fields["metadata"] = {k: _fixed(v) for k, v in metadata.items()} if is_object else _fixed(metadata)
+    if part.tags != () or part.unless_has != ():
+        fields.update(tags=names(part.tags), unless_has=type_names(part.unless_has))
+    return event
+
+
+def _fixed(value: object) -> object:
+    return value if value is None or isinstance(value, (str, bytes)) else Encoded(dumps(value))
 
 
 def encode(parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIGIN) -> Json:

@@ -14,14 +14,12 @@ from typing import Any
 from uuid import UUID
 
 from . import errors
-from ._classes import is_declared
 from ._effects import Operation
-from ._encode import encode_instance
 from ._events import Event, parse_event
 from ._fingerprint import canonical
 from ._json import Json, dumps, loads
 from ._origin import NO_ORIGIN, Origin
-from ._parts import NewEvent, Part, SetSchedule, encode
+from ._parts import EncodedInstance, NewEvent, Part, SetSchedule, encode
 from ._session import Session
 from ._tracing import trace_of
 
@@ -52,7 +50,7 @@ def _before_upcasting(session: Session, parts: Sequence[Part], sent: Json) -> Op
     earlier = list(parts)
     events = [(i, part) for i, part in enumerate(parts) if isinstance(part, NewEvent)]
     for (i, part), encoded in zip(events, sent["events"], strict=True):
-        if not is_declared(type(part.data)) or (part.schema or 1) == 1:
+        if not isinstance(part.data, EncodedInstance) or (part.schema or 1) == 1:
             continue
         stored = yield from _find(session, encoded, raw=True)
         if stored is None or stored.schema == part.schema or isinstance(stored.data, bytes):
@@ -80,11 +78,11 @@ def _untyped(part: Any, by_type: dict[str, Json], guess: Json) -> Any:
     """Gives a typed event the form of the stored event of its type."""
     if isinstance(part, SetSchedule):
         return replace(part, parts=[_untyped(inner, by_type, guess) for inner in part.parts])
-    if not isinstance(part, NewEvent) or not is_declared(type(part.data)):
+    if not isinstance(part, NewEvent) or not isinstance(part.data, EncodedInstance):
         return part
-    stored, data = by_type.get(part.type, guess), encode_instance(part.data)
+    stored, data = by_type.get(part.type, guess), part.data
     schema = part.schema or (1 if stored.get("schema") == 1 else None)
-    return replace(part, data=None if data == {} and stored.get("data") is None else data, schema=schema)
+    return replace(part, data=None if data == "{}" and stored.get("data") is None else data, schema=schema)
 
 
 def _left_open(event: Json) -> tuple[str, ...]:

@@ -11,13 +11,13 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from time import monotonic
 from typing import Any
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit
 
 import httpx
 
 from . import errors
 from ._cluster import Cluster, Shown, known_id
-from ._effects import EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
+from ._effects import Captured, EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
 from ._failures import final_error, from_proxy, from_transport, out_of_time
 from ._http import Request, Response, Store, encode_query
 from ._json import Json, dumps, present
@@ -115,6 +115,8 @@ class Session:
         if isinstance(addresses, str):
             addresses = addresses.split(",")
         self._given = [address.strip().rstrip("/") for address in addresses]
+        if any("?" in url or "#" in url for url in self._given):  # not shown, since it may have a secret
+            raise ValueError("an address has a query or a fragment; pass options as keyword arguments")
         if not self._given or not all(url.startswith(("http://", "https://")) for url in self._given):
             raise ValueError(
                 f"the addresses {self._given} are not valid; pass URLs like http://127.0.0.1:7420"
@@ -141,6 +143,10 @@ class Session:
         return other
 
     def _sign_in(self, token: str | TokenFunction | None) -> None:
+        if token is not None and any("@" in urlsplit(url).netloc for url in self._given):
+            raise ValueError(
+                "the user in an address would replace the token; remove one, and check FIRN_TOKEN"
+            )
         self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
         self._fixed = None if token is None or callable(token) else fixed_token(token)
 
@@ -159,6 +165,7 @@ class Session:
     def call(self, call: Call) -> Operation[Any]:
         """Returns the answer of the first node that has one."""
         body = None if call.body is None else dumps(call.body).encode()
+        yield Captured()
         end = monotonic() + (call.timeout or self.timeout) + call.wait
         patience, pause, uncertain = call.patience, 0.02, False
         failures: dict[str, errors.FirnError] = {}
@@ -464,9 +471,11 @@ def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | T
     return os.environ.get("FIRN_TOKEN", "").strip() or None
 
 
-def tls_context(ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
+def tls_context(session: Session, ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
     if key and not cert:
         raise ValueError("tls_key needs tls_cert; pass both")
+    if (ca or cert) and not all(url.startswith("https:") for url in session._given):
+        raise ValueError("TLS is configured, but an address with http would not use it; change it to https")
     context = ssl.create_default_context(cafile=ca) if ca else httpx.create_ssl_context()
     if cert:
         context.load_cert_chain(cert, key)

@@ -45,7 +45,7 @@ def _query(statement: Statement[Any]) -> Json:
         args = list(map(_encode_arg, args))
     elif isinstance(args, Mapping):
         args = {name: _encode_arg(arg) for name, arg in args.items()}
-    return present(sql=statement.sql, args=args)
+    return present(sql=statement.sql, args=None if args is None else Encoded(dumps(args)))
 
 
 def _encode_arg(arg: object) -> object:
@@ -133,8 +133,12 @@ def watch_rows[R = dict[str, Any]](
     stop: Stop | None = None,
 ) -> Iteration[Rows[R]]:
     """Like `watch`, but each row is an instance of the statement's class."""
-    yield StopOn(stop)
     body = _query(statement) | present(strict=strict, fail_on_warning=fail_on_warning or None)
+    return _watch(session, body, statement.into, stop)  # a generator would read the arguments too late
+
+
+def _watch[R](session: Session, body: Json, into: TypeForm[R], stop: Stop | None) -> Iteration[Rows[R]]:
+    yield StopOn(stop)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
     warned: list[str] = []
@@ -145,7 +149,7 @@ def watch_rows[R = dict[str, Any]](
             while chunk := (yield from session.receive(_SILENCE_SECONDS)):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
-                    result: Rows[R] = Rows(answer, statement.into)
+                    result: Rows[R] = Rows(answer, into)
                     for warning in result.warnings:
                         if str(warning) not in warned:
                             warn(warning)

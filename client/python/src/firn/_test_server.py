@@ -1,10 +1,11 @@
 """A temporary store with a client, a clock that the test moves, and a wait for consumer groups."""
 
-from collections.abc import AsyncIterator, Iterator, Sequence
+from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
 from contextlib import ExitStack, asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from pathlib import Path
+from typing import Any
 from uuid import uuid4
 
 from anyio import CancelScope, to_thread
@@ -97,10 +98,10 @@ class AsyncFirnServer(_Addresses):
     async def now(self) -> datetime:
         return await _async_client._method(_now)(self.db)
 
-    async def advance(
+    def advance(
         self, by: timedelta | str, *, groups: Sequence[str] = (), jump: bool = False
-    ) -> datetime:
-        return await _async_client._method(_advance)(self.db, by, groups, jump)
+    ) -> Coroutine[Any, Any, datetime]:
+        return _async_client._method(_advance)(self.db, by, groups, jump)
 
     async def wait_until_idle(self, *groups: str, timeout: float = 20) -> Idle:
         return await _async_client._method(_wait_until_idle)(self.db, groups, timeout)

@@ -11,7 +11,6 @@ from .._decode import alternatives
 from .._events import Event, Query, fault_of, names, selection
 from .._follow import Erased, StreamChange
 from .._json import Json
-from .._session import log
 from .._typed import UNTYPED, EventClasses, check_untyped
 
 """The driver's transaction."""
@@ -114,16 +113,15 @@ class Projection[T = Any]:
             if isinstance(events, str):
                 check_untyped(handler, Event)
             for name, schema in keys:
+                if self._query and not any(name in item.get("types", [name]) for item in self._query.items):
+                    raise ValueError(
+                        f"projection {self.name} has a handler for {name}, but its query leaves that type"
+                        " out; add it there, or remove the handler"
+                    )
                 versions = self._by_type.setdefault(name, {})
                 if schema in versions or (versions and _ANY_SCHEMA in (schema, *versions)):
                     raise ValueError(f"{name} has two handlers in projection {self.name}; merge them")
                 versions[schema] = handler, classes
-                if self._query and not any(name in item.get("types", [name]) for item in self._query.items):
-                    log.warning(
-                        "projection %s has a handler for %s, but its query leaves that type out; add it",
-                        self.name,
-                        name,
-                    )
             return handler
 
         return declare
@@ -157,6 +155,11 @@ class Projection[T = Any]:
         if not self._by_type:
             raise ValueError(f"projection {self.name} has no handler for events; declare one with `on`")
         return self._selection | {"types": ",".join('"' + t.replace('"', '""') + '"' for t in self._by_type)}
+
+    def _types(self) -> list[str]:
+        """Returns those that the handlers and the query name."""
+        items = self._query.items if self._query else ()
+        return sorted({*self._by_type, *(name for item in items for name in item.get("types", ()))})
 
     def _handler_for(self, item: Item) -> Handler[T, Any, object] | None:
         """Also decodes the data of an event for that handler."""

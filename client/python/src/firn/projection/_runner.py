@@ -12,9 +12,8 @@ from dataclasses import replace
 from time import monotonic
 from typing import Any
 
-from .._check_types import ask_about_types
 from .._effects import Operation
-from .._session import Session, log
+from .._session import Call, Session, log
 from .._stop import Stop, checked_stop, is_set
 from ..errors import FirnError, OtherHistoryError
 from ._apply import Applier
@@ -159,15 +158,22 @@ class Runner:
                 self._goal = found.number, 0
             return found
         head = await self._ask(read_head)
-        if types := self._projection._by_type:
-            question = self._filter.get("category", ""), *types
-            await self._ask(
-                lambda session: ask_about_types(session, [question], [], f"projection {self._name}")
-            )
+        await self._ask(self._check_types)
         found = await self._sets.create(sets, anew, self._setup)
         self._goal = self._applier.created = found.number, head
         log.info("projection %s builds version %d from the first event", self._name, found.version)
         return found
+
+    def _check_types(self, session: Session) -> Operation[None]:
+        """Refuses a misspelt type, because the tables would lack the events that were meant."""
+        body = {"category": self._filter.get("category", ""), "types": self._projection._types()}
+        with suppress(FirnError):  # the user may be unable to read the whole category
+            answer = yield from session.call(Call("POST", "checks/types", body=body, patience=6, timeout=6))
+            if notes := answer["notes"]:
+                raise ProjectionError(
+                    f"projection {self._name} names a type that matches nothing: {notes[0]} (if the name is"
+                    " right, declare a schema for that type, such as {type: NAME, version: 1, schema: {}})"
+                )
 
     async def _setup(self, own: object, tables: Tables) -> None:
         setup = self._projection.setup
