@@ -9,7 +9,6 @@ import io.github.firndb.Event;
 import io.github.firndb.Payload;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.json.Json;
-import java.lang.System.Logger.Level;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,10 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
 import org.axonframework.eventsourcing.eventstore.EventStoreException;
@@ -39,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates between Axon's messages and Firn's events. */
 final class EventMapper {
-  private static final System.Logger logger = System.getLogger("io.github.firndb");
-
   /** The metadata field for what a Firn event has no place for. */
   private static final String RESERVED = "_axon";
 
@@ -58,7 +53,6 @@ final class EventMapper {
 
   private final EventConverter converter;
   private final AxonVersions axon = new AxonVersions();
-  private final Set<MessageType> warnedOf = ConcurrentHashMap.newKeySet();
 
   EventMapper(EventConverter converter) {
     this.converter = requireNonNull(converter, "converter");
@@ -145,15 +139,14 @@ final class EventMapper {
     return "revision " + event.revision().value() + " of " + event.stream();
   }
 
-  private int schemaOf(MessageType type) {
+  private static int schemaOf(MessageType type) {
     String version = type.version();
-    if (!isKnownToFirn(version) && warnedOf.add(type)) {
-      logger.log(
-          Level.WARNING,
+    if (!isKnownToFirn(version)) {
+      throw new IllegalArgumentException(
           type.name()
               + " has the version "
               + version
-              + ", which Firn's views, folds and upcasters treat as version 1; use a whole number");
+              + ", which Firn cannot store as a schema version; use a whole number, such as 2");
     }
     return SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1;
   }
@@ -212,7 +205,10 @@ final class EventMapper {
     }
   }
 
-  /** An upcaster raises the schema version, but leaves the metadata as it is. */
+  /**
+   * An upcaster raises the schema version, but leaves the metadata as it is. Release 0.6 stored a
+   * version such as 0.0.2 as schema version 1.
+   */
   private static String versionOf(Event<Payload> event, Map<String, Json> metadata) {
     String published =
         reserved(metadata, "version").map(EventMapper::text).orElse(MessageType.DEFAULT_VERSION);

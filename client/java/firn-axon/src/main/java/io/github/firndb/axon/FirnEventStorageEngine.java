@@ -138,7 +138,9 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
       AppendCondition condition,
       @Nullable ProcessingContext context,
       List<TaggedEventMessage<?>> events) {
-    var append = new PendingAppend(firn, layout, mapper, lastAppended, condition, events);
+    // Only in a unit of work does Axon add to the list later.
+    List<TaggedEventMessage<?>> queue = context == null ? List.copyOf(events) : events;
+    var append = new PendingAppend(firn, layout, mapper, lastAppended, condition, queue);
     if (context != null) {
       LateReads reads = append.sendBeforeCommit(context);
       context.putResource(lateReadsKey, reads);

@@ -47,7 +47,9 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
   /** Axon's own list: subscribing handlers add to it after the append was prepared. */
   private final List<TaggedEventMessage<?>> events;
 
-  private final int preparedCount;
+  /** The first of them, as they were when the append was prepared. */
+  private final List<NewEvent> prepared;
+
   private final AtomicBoolean open = new AtomicBoolean(true);
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final CompletableFuture<ConsistencyMarker> outcome = new CompletableFuture<>();
@@ -68,7 +70,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
     this.lastAppended = lastAppended;
     this.condition = condition;
     this.events = events;
-    this.preparedCount = events.size();
+    this.prepared = events.stream().map(this::toEvent).toList();
   }
 
   /**
@@ -149,9 +151,9 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
   private ConsistencyMarker send() {
     List<Part> parts = new ArrayList<>();
     List<Part> withoutOrigin = new ArrayList<>();
-    for (TaggedEventMessage<?> tagged : events) {
-      NewEvent event = mapper.toEvent(layout.streamOf(tagged.tags()), tagged);
-      parts.add(EventMapper.withOrigin(event, tagged.event()));
+    for (int i = 0; i < events.size(); i++) {
+      NewEvent event = i < prepared.size() ? prepared.get(i) : toEvent(events.get(i));
+      parts.add(EventMapper.withOrigin(event, events.get(i).event()));
       withoutOrigin.add(event);
     }
     sentCount = parts.size();
@@ -159,7 +161,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
       return ConsistencyMarker.ORIGIN;
     }
     List<Unless> conditions = new ArrayList<>(translate(condition));
-    if (sentCount > preparedCount) {
+    if (sentCount > prepared.size()) {
       lateReads.forEach(read -> conditions.addAll(translate(read)));
     }
     parts.addAll(conditions);
@@ -181,6 +183,10 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
       rejection.addSuppressed(e);
       throw rejection;
     }
+  }
+
+  private NewEvent toEvent(TaggedEventMessage<?> tagged) {
+    return mapper.toEvent(layout.streamOf(tagged.tags()), tagged);
   }
 
   private Appended append(List<Part> parts, List<Part> withoutOrigin) {

@@ -109,7 +109,7 @@ class EventMapperTest {
       })
   void storesEachMessageOnceAndReadsItBack(String id) {
     Metadata metadata = Metadata.with("user", "Zoë \"Z\"").and("reason", null);
-    var type = new MessageType("bank.Paid", "2.1-beta");
+    var type = new MessageType("bank.Paid", "21");
     var message = new GenericEventMessage(id, type, "{\"a\": 1.10}", metadata, Instant.EPOCH);
     append(engine, new GenericTaggedEventMessage<>(message, Set.of(account(1))));
     append(engine, new GenericTaggedEventMessage<>(message, Set.of(account(1))));

@@ -12,14 +12,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.firndb.Firn;
+import io.github.firndb.append.NewEvent;
 import io.github.firndb.error.ConflictException;
+import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnExtension;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.GenericTaggedEventMessage;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
 import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
@@ -155,8 +159,7 @@ class SourcingStreamTest {
   @ParameterizedTest
   @ValueSource(strings = {"to: 2", "to: 1, renameType: Levy"})
   void refusesToUpcastVersionsThatFirnDoesNotKnow(String step) {
-    var tax = new GenericEventMessage(new MessageType("Tax", "0.0.2"), "{\"n\":100}");
-    append(engine, new GenericTaggedEventMessage<>(tax, Set.of(account(1))));
+    storeAsRelease06Did("Tax", "0.0.2");
     firn.definitions()
         .declareUpcaster(
             "tax", "{upcaster: tax, steps: [{type: Tax, from: 1, " + step + ", jq: .n *= 100}]}");
@@ -165,24 +168,42 @@ class SourcingStreamTest {
     assertThatThrownBy(() -> take(engine, null, 1)).hasMessageContaining("version 0.0.2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.2", "1.0", "2.1-beta", "0", "02"})
+  void refusesVersionsThatFirnCannotStore(String version) {
+    var toll = new GenericEventMessage(new MessageType("Toll", version), "{}");
+    var tagged = new GenericTaggedEventMessage<>(toll, Set.of(account(1)));
+
+    assertThatThrownBy(() -> append(engine, newEvent("a", account(1)), tagged))
+        .hasMessageContainingAll("version " + version, "use a whole number");
+    assertThat(source(engine, account(1)).events()).isEmpty();
+  }
+
   @Test
-  void warnsOnceOfVersionThatFirnDoesNotKnow() {
-    var logged = new CopyOnWriteArrayList<String>();
-    Logger logger = Logger.getLogger("io.github.firndb");
-    logger.setFilter(record -> logged.add(record.getMessage()));
-    try {
-      for (String version : List.of("0.0.1", "2", "0.0.2", "0.0.2")) {
-        var toll = new GenericEventMessage(new MessageType("Toll", version), "{}");
-        append(engine, new GenericTaggedEventMessage<>(toll, Set.of(account(1))));
-      }
-    } finally {
-      logger.setFilter(null);
-    }
-    assertThat(logged)
-        .filteredOn(line -> line.startsWith("Toll"))
-        .singleElement()
-        .asString()
-        .contains("version 0.0.2");
+  void storesEventsAsTheyWereWhenTheAppendWasPrepared() {
+    var payload = new HashMap<>(Map.of("n", 1));
+    var events = new ArrayList<TaggedEventMessage<?>>(List.of(newEvent(payload, account(1))));
+    var append = engine.appendEvents(AppendCondition.none(), null, events).join();
+    payload.put("n", 2);
+    events.clear();
+    append.commit(null).join();
+
+    assertThat(texts(source(engine, account(1)).events())).containsExactly("{\"n\":1}");
+  }
+
+  @Test
+  void readsStoredVersionsThatFirnDoesNotKnow() {
+    storeAsRelease06Did("Toll", "0.0.2");
+    assertThat(source(engine, account(1)).events())
+        .extracting(EventMessage::type)
+        .containsExactly(new MessageType("Toll", "0.0.2"));
+  }
+
+  private void storeAsRelease06Did(String type, String version) {
+    firn.append(
+        NewEvent.of(prefix + "account-1", type, Json.parse("{\"n\":100}"))
+            .tags(Tags.encode(Set.of(account(1))))
+            .metadata(Json.of(Map.of("_axon", Map.of("version", version, "keys", List.of())))));
   }
 
   private void store(String type, String json) {

@@ -7,6 +7,7 @@ import io.github.firndb.Expect;
 import io.github.firndb.Payload;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.EventType;
+import io.github.firndb.internal.ContentHash;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Events;
 import io.github.firndb.internal.KotlinClasses;
@@ -26,18 +27,22 @@ import org.jspecify.annotations.Nullable;
 public final class NewEvent implements Part {
   private final Json fields; // all but the data, as the HTTP API names them
   private final @Nullable Object data;
+  private final ContentHash asPassed; // of typed data
   private final @Nullable Expect expect;
 
-  private NewEvent(Json fields, @Nullable Object data, @Nullable Expect expect) {
+  private NewEvent(
+      Json fields, @Nullable Object data, ContentHash asPassed, @Nullable Expect expect) {
     this.fields = fields;
     this.data = data;
+    this.asPassed = asPassed;
     this.expect = expect;
   }
 
   /**
    * Returns an event whose type and schema version come from the class of its data.
    *
-   * @param data a record, a Kotlin data class or object, or a class with {@link EventType}
+   * @param data a record, a Kotlin data class or object, or a class with {@link EventType}. If it
+   *     changes before the append, the append is refused.
    */
   public static NewEvent of(String stream, Object data) {
     Class<?> dataClass = requireNonNull(data, "data").getClass();
@@ -82,7 +87,7 @@ public final class NewEvent implements Part {
             .put("stream", Names.require(stream, "stream name"))
             .put("type", Names.require(type, "type"))
             .build();
-    return new NewEvent(fields, data, null);
+    return new NewEvent(fields, data, ContentHash.of(isTyped(data) ? data : null), null);
   }
 
   /** Returns the name of the event's stream. */
@@ -102,6 +107,10 @@ public final class NewEvent implements Part {
 
   /** Reports whether the data is an instance that the codec encodes. */
   public boolean isTyped() {
+    return isTyped(data);
+  }
+
+  private static boolean isTyped(@Nullable Object data) {
     return data != null && !(data instanceof Json) && !(data instanceof Payload);
   }
 
@@ -128,7 +137,7 @@ public final class NewEvent implements Part {
   /** Sets what must hold for the event's stream before the append. */
   public NewEvent expect(Expect expect) {
     return new NewEvent(
-        fields.toBuilder().put("expect", Params.expect(expect)).build(), data, expect);
+        fields.toBuilder().put("expect", Params.expect(expect)).build(), data, asPassed, expect);
   }
 
   /** Makes the append a conflict if the stream already has an event of one of these types. */
@@ -217,12 +226,15 @@ public final class NewEvent implements Part {
           .put("data_base64", Base64.getEncoder().encodeToString(payload.bytes()))
           .build();
     }
+    if (isTyped()) {
+      asPassed.check(data, "NewEvent.of");
+    }
     Json value = data instanceof Json json ? json : Json.parse(EventClasses.encode(data, codec));
     return fields.toBuilder().put("data", value).build();
   }
 
   private NewEvent with(String name, @Nullable Object value) {
-    return new NewEvent(fields.toBuilder().put(name, value).build(), data, expect);
+    return new NewEvent(fields.toBuilder().put(name, value).build(), data, asPassed, expect);
   }
 
   @Override

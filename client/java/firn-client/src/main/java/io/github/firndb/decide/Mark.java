@@ -12,13 +12,14 @@ record Mark(CommandId command, UUID target, @Nullable UUID input) {
   /** Returns null for a command without an id. */
   static @Nullable Mark of(Command command, Codec codec) {
     CommandId id = command.id;
+    Object given = command.input();
     if (id == null) {
-      if (command.input != null) {
+      if (given != null) {
         throw new IllegalArgumentException("the command has an input but no id; set both");
       }
       return null;
     }
-    UUID input = command.input == null ? null : fingerprint(id, command.input, codec);
+    UUID input = given == null ? null : fingerprint(id, given, codec);
     return new Mark(id, Fingerprints.ofTarget(id, command.target), input);
   }
 

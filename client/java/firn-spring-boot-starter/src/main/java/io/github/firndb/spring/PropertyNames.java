@@ -6,8 +6,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Rejects mistyped {@code firn.*} properties. Spring's {@code ignoreUnknownFields = false} would
@@ -34,13 +34,16 @@ final class PropertyNames {
   private static final ConfigurationPropertyName URL = FIRN.append("url");
   private static final ConfigurationPropertyName AXON = FIRN.append("axon");
 
+  /** Maven passes the dependency's version on to tests, if its command line sets that. */
+  private static final ConfigurationPropertyName VERSION = FIRN.append("version");
+
   private PropertyNames() {}
 
-  /** Skips environment variables and system properties, which other programs set too. */
+  /** Skips environment variables, which other programs set too. */
   static void check(Environment environment) {
-    var checked = new UnboundElementsSourceFilter();
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-      if (source instanceof IterableConfigurationPropertySource names && checked.apply(source)) {
+      boolean isVariables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
+      if (source instanceof IterableConfigurationPropertySource names && !isVariables) {
         for (ConfigurationPropertyName name : names) {
           if (FIRN.isAncestorOf(name) && !isKnown(name)) {
             throw new IllegalStateException(
@@ -53,6 +56,6 @@ final class PropertyNames {
 
   private static boolean isKnown(ConfigurationPropertyName name) {
     boolean listedUrl = URL.isParentOf(name) && name.isNumericIndex(URL.getNumberOfElements());
-    return KNOWN.contains(name) || listedUrl || AXON.isAncestorOf(name);
+    return KNOWN.contains(name) || listedUrl || name.equals(VERSION) || AXON.isAncestorOf(name);
   }
 }

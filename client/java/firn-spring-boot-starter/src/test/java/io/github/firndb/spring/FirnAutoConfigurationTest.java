@@ -67,6 +67,13 @@ class FirnAutoConfigurationTest {
   }
 
   @Test
+  void refusesUnknownSystemProperties() {
+    Applications.withVariables(Map.of())
+        .withSystemProperties("firn.ulr=" + server.url())
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("firn.ulr is"));
+  }
+
+  @Test
   void acceptsListsAndRelaxedNames() {
     Applications.withVariables(Map.of())
         .withPropertyValues("firn.url[0]=" + server.url(), "firn.clusterId=", "firn.token=secret")
