@@ -23,6 +23,16 @@ type Condition struct {
 	Prefix   string // of the streams' names
 }
 
+// Clone returns a copy that shares no memory with c, or nil if c is nil.
+func (c *Condition) Clone() *Condition {
+	if c == nil {
+		return nil
+	}
+	c = new(*c)
+	c.FailIfEventsMatch = c.FailIfEventsMatch.Clone()
+	return c
+}
+
 // Narrowed reports whether the condition names a stream, a category or a prefix.
 func (c *Condition) Narrowed() bool { return c.Stream != "" || c.Category != "" || c.Prefix != "" }
 

@@ -183,14 +183,7 @@ func complete(ctx context.Context, given []Write) []Write {
 			op = op.Completed(ctx, given)
 			op.Writes, writes[i].Schedule = complete(ctx, op.Writes), op
 		}
-		if c := writes[i].Condition; c != nil {
-			writes[i].Condition = new(*c)
-			writes[i].Condition.FailIfEventsMatch = nil
-			for _, item := range c.FailIfEventsMatch {
-				item.Types, item.Tags = slices.Clone(item.Types), slices.Clone(item.Tags)
-				writes[i].Condition.FailIfEventsMatch = append(writes[i].Condition.FailIfEventsMatch, item)
-			}
-		}
+		writes[i].Condition = writes[i].Condition.Clone()
 		drafts := slices.Clone(writes[i].Drafts)
 		for j := range drafts {
 			d := &drafts[j]

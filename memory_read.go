@@ -11,6 +11,7 @@ import (
 // Read collects all selected events when the iteration starts, and yields them
 // without holding the lock.
 func (m *memory) Read(ctx context.Context, q Query) iter.Seq2[Event, error] {
+	q = q.Clone()
 	return func(yield func(Event, error) bool) {
 		events, err := m.read(ctx, q)
 		for _, e := range events {
@@ -121,6 +122,7 @@ func (m *memory) Stream(ctx context.Context, name string, at Point) (StreamInfo,
 
 // Streams collects the descriptions when the iteration starts.
 func (m *memory) Streams(ctx context.Context, q StreamQuery) iter.Seq2[StreamInfo, error] {
+	q = q.Clone()
 	return func(yield func(StreamInfo, error) bool) {
 		infos, err := m.list(ctx, q)
 		for _, info := range infos {
@@ -200,6 +202,7 @@ func (m *memory) describe(name string, s status, b bound, bytes bool) StreamInfo
 // Subscribe looks at each position once, in order, and then waits for new ones.
 // Whether an event is visible is decided when its position is reached.
 func (m *memory) Subscribe(ctx context.Context, q Query) iter.Seq2[Message, error] {
+	q = q.Clone()
 	return func(yield func(Message, error) bool) {
 		at, err := m.beginning(ctx, q)
 		caughtUp := false

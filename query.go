@@ -145,6 +145,22 @@ type StreamQuery struct {
 	Match *Match `wire:"9,optional"` // only streams with a visible event that matches; nil: all
 }
 
+// Clone returns a copy that shares only Mark with q. A call that returns an iterator makes one,
+// because its caller may reuse the slices before it iterates.
+func (q Query) Clone() Query {
+	q.Types, q.TypePrefixes, q.StreamPrefixes = slices.Clone(q.Types), slices.Clone(q.TypePrefixes), slices.Clone(q.StreamPrefixes)
+	q.Match = q.Match.Clone()
+	return q
+}
+
+// Clone is like [Query.Clone].
+func (q StreamQuery) Clone() StreamQuery {
+	if q.Match != nil {
+		q.Match = new(q.Match.Clone())
+	}
+	return q
+}
+
 // Check returns an error if the query itself is invalid. It is an *Error of
 // kind [ErrInvalid], or [ErrTooLarge] for a Match over its limits.
 func (q *Query) Check() error {

@@ -295,6 +295,9 @@ func (op ScheduleOp) Completed(ctx context.Context, among []Write) *ScheduleOp {
 	}
 	own.Complete(ctx)
 	op.ID, op.CorrelationID, op.CausationID = own.ID, own.CorrelationID, own.CausationID
+	if op.In != nil {
+		op.In = new(*op.In)
+	}
 	op.Writes = slices.Clone(op.Writes)
 	n, cause := 0, op.ID.String()
 	for i := range op.Writes {

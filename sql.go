@@ -2,8 +2,10 @@ package firn
 
 import (
 	"encoding/json"
+	"maps"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -34,6 +36,28 @@ type SQLQuery struct {
 	Consistency Consistency
 
 	FailOnWarning bool `wire:"optional"` // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
+}
+
+// Clone is like [Query.Clone].
+func (q SQLQuery) Clone() SQLQuery {
+	q.Args, q.Named = slices.Clone(q.Args), maps.Clone(q.Named)
+	for i, arg := range q.Args {
+		q.Args[i] = cloneSQLArg(arg)
+	}
+	for name, arg := range q.Named {
+		q.Named[name] = cloneSQLArg(arg)
+	}
+	return q
+}
+
+func cloneSQLArg(arg any) any {
+	switch arg := arg.(type) {
+	case []byte:
+		return slices.Clone(arg)
+	case json.RawMessage:
+		return slices.Clone(arg)
+	}
+	return arg
 }
 
 // SQLResult is the answer to a query.

@@ -59,6 +59,15 @@ type MatchItem struct {
 	All   bool     `json:"all,omitempty"` // instead of types and tags: every event matches
 }
 
+// Clone returns a copy that shares no memory with m.
+func (m Match) Clone() Match {
+	m = slices.Clone(m)
+	for i := range m {
+		m[i].Types, m[i].Tags = slices.Clone(m[i].Types), slices.Clone(m[i].Tags)
+	}
+	return m
+}
+
 // Matches reports whether the event matches, by any of its [Event.Types].
 func (m Match) Matches(e *Event) bool {
 	return slices.ContainsFunc(m, func(item MatchItem) bool { return item.matches(e) })

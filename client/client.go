@@ -93,7 +93,7 @@ func parseAddresses(s string) ([]string, error) {
 		if address == "" {
 			continue
 		}
-		if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
+		if _, port, err := net.SplitHostPort(address); err != nil || port == "" || strings.ContainsAny(address, "?#@") {
 			return nil, firn.Errorf(firn.ErrInvalid, "the address %.80q is not of the form host:port", address)
 		}
 		list = append(list, address)

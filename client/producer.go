@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/firndb/firn"
@@ -94,8 +95,8 @@ func NewProducer(store firn.Store, o ProducerOptions) *Producer {
 }
 
 // Append passes drafts to the producer. Either all of them are appended to the
-// stream or none. It blocks only while too much is pending. The bytes and tags of the
-// drafts must not change until there is a result.
+// stream or none. It blocks only while too much is pending. It copies the drafts, so the
+// caller may reuse their bytes and tags.
 func (p *Producer) Append(ctx context.Context, stream string, drafts ...firn.Draft) (*Pending, error) {
 	if err := firn.CheckStreamName(stream); err != nil {
 		return nil, err
@@ -111,6 +112,7 @@ func (p *Producer) Append(ctx context.Context, stream string, drafts ...firn.Dra
 		if err := record.CheckDraft(d); err != nil {
 			return nil, err
 		}
+		d.Data, d.Metadata, d.Tags = slices.Clone(d.Data), slices.Clone(d.Metadata), slices.Clone(d.Tags)
 	}
 	item.bytes = estimate([]firn.Write{item.write})
 

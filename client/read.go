@@ -16,6 +16,7 @@ import (
 // of one frame (about 256 KiB) share its memory. If you keep one event for
 // long, copy its byte slices.
 func (c *Client) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	q = q.Clone()
 	return func(yield func(firn.Event, error) bool) {
 		err := q.Check()
 		if err == nil {

@@ -65,6 +65,7 @@ func (f *flow) nextAnswer(ctx context.Context, deadline time.Time) (none firn.SQ
 // decrease, and no answer equals the one before it. It ends with ErrOtherHistory if the store
 // was restored meanwhile. Like subscriptions, watches go to the followers in turn.
 func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	q = q.Clone()
 	if err := q.Check(); err != nil {
 		return failed[firn.SQLResult](err)
 	}

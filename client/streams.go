@@ -17,6 +17,7 @@ func (c *Client) Stream(ctx context.Context, name string, at firn.Point) (firn.S
 // Streams yields the streams that the query selects; see [firn.Store]. If the
 // connection is lost, it continues after the last name that it yielded.
 func (c *Client) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
+	q = q.Clone()
 	if err := q.Check(); err != nil {
 		return failed[firn.StreamInfo](err)
 	}

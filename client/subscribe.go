@@ -25,6 +25,7 @@ import (
 //
 // The events of one frame share its memory; see [Client.Read].
 func (c *Client) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
+	q = q.Clone()
 	return func(yield func(firn.Message, error) bool) {
 		err := q.CheckSubscribe()
 		if err == nil {

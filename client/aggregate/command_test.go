@@ -166,6 +166,20 @@ func TestRepositoryWithInput(t *testing.T) {
 	}
 }
 
+func TestWithInputTakesTheValueAtOnce(t *testing.T) {
+	repo := aggregate.New(firn.Memory(), aggregate.Type[int]{Category: "a", Apply: countOf("").Apply}, aggregate.Options{})
+	command, input := firn.NewID(), map[string]int{"amount": 10}
+	withdraw := func(aggregate.Aggregate[int]) ([]firn.Draft, error) { return []firn.Draft{{Type: "Withdrawn"}}, nil }
+	ten := repo.WithInput(input)
+	input["amount"] = 99
+	if _, _, err := ten.Decide(t.Context(), "1", command, withdraw); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := repo.WithInput(input).Decide(t.Context(), "1", command, withdraw); !errors.Is(err, firn.ErrIDReused) {
+		t.Errorf("with another amount: %v", err)
+	}
+}
+
 func TestLastOfQueryRefusesAfterDelete(t *testing.T) {
 	db := firn.Memory()
 	q := countOf("")

@@ -65,30 +65,43 @@ func (f inputForms) anyType() (id firn.ID) {
 	return id
 }
 
-// formsOf identifies a command's input by its JSON value. The forms of nil are zero.
-func formsOf(command firn.ID, input any) (forms inputForms, _ error) {
-	if input == nil {
-		return forms, nil
+// input is a command's input in canonical form, with the names of its types and without. The zero value
+// is none.
+type input struct {
+	named, unnamed string
+	err            error // why it cannot be compared
+}
+
+// inputOf takes the JSON value that an input has at this moment.
+func inputOf(given any) input {
+	if given == nil {
+		return input{}
 	}
-	if command.IsZero() {
-		return forms, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; set one")
-	}
-	text, err := json.Marshal(input)
+	text, err := json.Marshal(given)
 	if err != nil {
-		return forms, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
+		return input{err: firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)}
 	}
-	if field := jsonfield.Hidden(reflect.ValueOf(input)); field != "" {
-		return forms, firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)
+	if field := jsonfield.Hidden(reflect.ValueOf(given)); field != "" {
+		return input{err: firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)}
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var value any
 	if err := d.Decode(&value); err != nil {
-		return forms, firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)
+		return input{err: firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)}
 	}
-	forms.unnamed = firn.NameID(command, "input"+canonical(value))
-	forms.named = firn.NameID(command, "input"+canonical(jsonfield.Named(reflect.ValueOf(input), value)))
-	return forms, nil
+	return input{unnamed: canonical(value), named: canonical(jsonfield.Named(reflect.ValueOf(given), value))}
+}
+
+// forms returns the input's fingerprints. Those of none are zero.
+func (in input) forms(command firn.ID) (inputForms, error) {
+	if in.unnamed == "" {
+		return inputForms{}, in.err
+	}
+	if command.IsZero() {
+		return inputForms{}, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; set one")
+	}
+	return inputForms{named: firn.NameID(command, "input"+in.named), unnamed: firn.NameID(command, "input"+in.unnamed)}, nil
 }
 
 var utcTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$`)

@@ -1,8 +1,6 @@
 package aggregate
 
 import (
-	"bytes"
-	"log"
 	"strings"
 	"testing"
 )
@@ -13,28 +11,22 @@ func TestStateWithUnknownFields(t *testing.T) {
 		Status string
 		Lines  []line
 		Limit  *int
+		Note   string `json:",omitzero"`
 	}
-	var logged bytes.Buffer
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(&logged)
-	warnedFields.Clear()
-	for _, c := range []struct{ state, refusal, warning string }{
+	for _, c := range []struct{ state, refusal string }{
 		{state: `{"status":"held","lines":[{"cents":5,"tax":1}],"why":"late"}`},
 		{state: `{"status":"held"}`},
 		{state: `{"status":"held","lines":[],"limt":3}`, refusal: `"limt", and lacks the field Limit`},
 		{state: `{"status":"held","lines":[{"amount":5}]}`, refusal: `"amount", and lacks the field Cents`},
 		{state: `{"status":5,"why":1}`, refusal: "cannot unmarshal"},
-		{state: `{"phase":"held","lines":[]}`, warning: `"phase", and lacks the field Status`},
-		{state: `{"phase":"held","lines":[]}`},
+		{state: `{"phase":"held","lines":[]}`, refusal: `"phase", and lacks the field Status`},
 	} {
-		logged.Reset()
 		refusal := ""
-		if _, err := decodeFolded[order]("orders", []byte(c.state)); err != nil {
+		if _, err := decodeFolded[order]([]byte(c.state)); err != nil {
 			refusal = err.Error()
 		}
-		is := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
-		if !is(refusal, c.refusal) || !is(logged.String(), c.warning) {
-			t.Errorf("%+v: refused with %q, logged %q", c, refusal, &logged)
+		if !strings.Contains(refusal, c.refusal) || (refusal == "") != (c.refusal == "") {
+			t.Errorf("%+v: refused with %q", c, refusal)
 		}
 	}
 }

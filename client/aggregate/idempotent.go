@@ -17,8 +17,8 @@ type command struct {
 	input inputForms
 }
 
-func newCommand(id, target firn.ID, input any) (command, error) {
-	forms, err := formsOf(id, input)
+func newCommand(id, target firn.ID, in input) (command, error) {
+	forms, err := in.forms(id)
 	if err != nil || id.IsZero() {
 		return command{}, err
 	}

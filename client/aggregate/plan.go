@@ -24,7 +24,7 @@ type Planner[S any] func(a Aggregate[S]) (Plan, error)
 // operations on schedules derive from commandID too, so a command that comes again does not
 // bring back a schedule that has fired or was cancelled.
 func (r *Repository[S]) DecidePlan(ctx context.Context, id string, commandID firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
-	if !r.options.Idempotent && r.input == nil {
+	if !r.options.Idempotent && r.input == (input{}) {
 		return r.decide(ctx, id, unmarked(commandID), decide)
 	}
 	var a Aggregate[S]

@@ -31,7 +31,7 @@ const racePauseMax = time.Second
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append; ErrConflict after
 // the last try, or if an expectation or a condition among the writes fails.
 func (q Query[S]) Decide(ctx context.Context, store firn.Store, id firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
-	c, err := newCommand(id, targetFingerprint(id, q.Match, q.Stream, q.Category, q.Prefix), q.Input)
+	c, err := newCommand(id, targetFingerprint(id, q.Match, q.Stream, q.Category, q.Prefix), inputOf(q.Input))
 	if err != nil {
 		return firn.Appended{}, err
 	}

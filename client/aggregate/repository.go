@@ -29,7 +29,7 @@ type Repository[S any] struct {
 	snapshots firn.Snapshots // nil: do not use snapshots
 	kind      Type[S]
 	options   Options
-	input     any        // nil: none
+	input     input
 	conflicts firn.Match // nil: every event conflicts
 }
 
@@ -62,6 +62,6 @@ func New[S any](store firn.Store, kind Type[S], o Options) *Repository[S] {
 //	func (Deposit) InputName() string { return "Deposit" }
 func (r *Repository[S]) WithInput(input any) *Repository[S] {
 	with := *r
-	with.input = input
+	with.input = inputOf(input)
 	return &with
 }

@@ -93,7 +93,7 @@ func (t *Type[S]) decode(b []byte) (s S, err error) {
 		return t.Decode(b)
 	}
 	if t.Fold != "" {
-		return decodeFolded[S](t.Fold, b)
+		return decodeFolded[S](b)
 	}
 	err = json.Unmarshal(b, &s)
 	return s, err

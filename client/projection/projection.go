@@ -78,9 +78,10 @@ type Info struct {
 
 var nameForm = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,47}$`)
 
-// check returns the projection with defaults filled in, and everything that is
-// wrong with it.
+// check returns a copy of the projection with defaults filled in, and everything
+// that is wrong with it.
 func (p Projection) check() (Projection, []error) {
+	p.Query, p.Tables, p.On = p.Query.Clone(), slices.Clone(p.Tables), maps.Clone(p.On)
 	var faults []error
 	for i, name := range append([]string{p.Name}, p.Tables...) {
 		if !nameForm.MatchString(name) {
@@ -111,6 +112,11 @@ func (p Projection) check() (Projection, []error) {
 	}
 	if err := p.Query.CheckSubscribe(); err != nil {
 		faults = append(faults, fmt.Errorf("the query: %w", err))
+	}
+	for _, typ := range slices.Sorted(maps.Keys(p.On)) {
+		if !maySelect(&p.Query, typ) {
+			faults = append(faults, fmt.Errorf("there is a handler for %s, but the query leaves that type out; add it there, or remove the handler", typ))
+		}
 	}
 	if p.Version == 0 {
 		p.Version = 1

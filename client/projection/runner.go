@@ -56,6 +56,7 @@ func (r *Runner) Progress() Progress {
 //
 // Other errors: firn.ErrOtherHistory if the store was restored, recovered or
 // rolled back to a point before the checkpoint (call [Runner.Rebuild]);
+// firn.ErrInvalid if it would create tables, and a type looks misspelt;
 // [*HandlerError]; and errors of the source and the database that retries did not cure.
 func (r *Runner) Run(ctx context.Context) error {
 	for {
@@ -146,6 +147,9 @@ func (r *Runner) find(ctx context.Context, anew bool) (found set, err error) {
 		if found.number > 0 {
 			return nil
 		}
+		if err := r.checkTypes(ctx); err != nil {
+			return err
+		}
 		found = set{name: r.p.Name, number: next, version: r.p.Version, state: state, tables: r.p.Tables}
 		if err := r.p.create(ctx, r.db, r.database(), next, state); err != nil {
 			found = set{}
@@ -161,7 +165,7 @@ func (r *Runner) patiently(ctx context.Context, do func() error) error {
 	for failures := 1; ; failures++ {
 		err := do()
 		switch {
-		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded), errors.Is(err, errInPlace):
+		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded), errors.Is(err, errInPlace), errors.Is(err, errMisspelt):
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)

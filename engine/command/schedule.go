@@ -94,7 +94,7 @@ func EncodeWrites(ctx context.Context, writes []firn.Write) ([]Write, error) {
 			op.ScheduleOp.Writes, encoded[i].Schedule = nil, op
 			continue
 		}
-		encoded[i] = Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: make([][]byte, len(w.Drafts)), Condition: w.Condition}
+		encoded[i] = Write{Stream: []byte(w.Stream), Expect: w.Expect, Records: make([][]byte, len(w.Drafts)), Condition: w.Condition.Clone()}
 		for j := range w.Drafts {
 			d := w.Drafts[j]
 			d.Complete(ctx)

@@ -35,6 +35,7 @@ func Run(t *testing.T, open func(t *testing.T) firn.Store) {
 		{"sizes", testSizes},
 		{"errors", testErrors},
 		{"iterators", testIterators},
+		{"arguments", testArguments},
 		{"subscriptions", testSubscriptions},
 		{"snapshots", testSnapshots},
 		{"schedules", testSchedules},

@@ -2,6 +2,7 @@ package jsonfield
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -9,18 +10,10 @@ import (
 	"unicode"
 )
 
-// Gap is a field of a struct that a JSON object lacks, while the object has a field that the struct lacks.
-type Gap struct {
-	Missing string // the struct and its field
-	Unknown string // the object's field
-
-	// IsMistake says that the names are nearly the same, or that the object has no field of the struct.
-	// Otherwise the one may be new, and the other not yet set.
-	IsMistake bool
-}
-
-// Gaps compares a type with decoded JSON. An optional field has a gap only beside a similar name.
-func Gaps(t reflect.Type, decoded any) (gaps []Gap) {
+// Gaps compares a type with decoded JSON. It returns an error for each field of a struct that an object
+// lacks, while the object has a field that the struct lacks. An optional field has a gap only beside a
+// similar name.
+func Gaps(t reflect.Type, decoded any) (gaps []error) {
 	t = withoutPointers(t)
 	if reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]()) {
 		return nil
@@ -43,7 +36,7 @@ func Gaps(t reflect.Type, decoded any) (gaps []Gap) {
 	return gaps
 }
 
-func structGaps(t reflect.Type, object map[string]any) (gaps []Gap) {
+func structGaps(t reflect.Type, object map[string]any) (gaps []error) {
 	unknown := slices.Sorted(maps.Keys(object))
 	var missing []field
 	for _, f := range fieldsOf(t) {
@@ -58,9 +51,9 @@ func structGaps(t reflect.Type, object map[string]any) (gaps []Gap) {
 	for _, f := range missing {
 		name := "the field " + f.Name + " of " + t.String()
 		if i := slices.IndexFunc(unknown, func(key string) bool { return areAlike(key, f.key) }); i >= 0 {
-			gaps = append(gaps, Gap{name, unknown[i], true})
+			gaps = append(gaps, fmt.Errorf("it has the unknown field %q, and lacks %s; give both the same name", unknown[i], name))
 		} else if len(unknown) > 0 && !f.isOptional {
-			gaps = append(gaps, Gap{name, unknown[0], len(unknown) == len(object)})
+			gaps = append(gaps, fmt.Errorf("it has the unknown field %q, and lacks %s; if the fold has renamed that field, give both the same name, and otherwise make it a pointer or tag it omitzero", unknown[0], name))
 		}
 	}
 	return gaps

@@ -38,6 +38,7 @@ func (s *Service) records(ctx context.Context, q firn.Query, from recordReader) 
 
 // Read is [firn.Store.Read].
 func (s *Service) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	q = q.Clone()
 	return read(ctx, s, &q, func(e *engine.Engine, sh *shapes, asked firn.Query, again bool) iter.Seq2[firn.Event, error] {
 		return sh.upcast(ctx, &q, again, e.Read(ctx, asked, s.options.Now()))
 	})
@@ -158,6 +159,7 @@ func (s *Service) Stream(ctx context.Context, name string, at firn.Point, c firn
 
 // Streams is [firn.Store.Streams].
 func (s *Service) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
+	q = q.Clone()
 	return func(yield func(firn.StreamInfo, error) bool) {
 		if err := q.Check(); err != nil {
 			yield(firn.StreamInfo{}, err)

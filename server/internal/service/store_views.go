@@ -16,6 +16,7 @@ func (s Store) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 }
 
 func (s Store) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
+	q = q.Clone()
 	return func(yield func(firn.SQLResult, error) bool) {
 		for answer, err := range s.viewCalls().watch(ctx, q, inProcess{}) {
 			if answer == nil && err == nil {

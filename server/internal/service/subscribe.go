@@ -267,5 +267,6 @@ func (s *Service) Subscriptions() int { return int(s.subscriptions.Load()) }
 
 // Subscribe is [firn.Store.Subscribe].
 func (s *Service) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
+	q = q.Clone()
 	return subscription.Messages(ctx, func() (subscription.Source, error) { return s.Follow(ctx, q) })
 }

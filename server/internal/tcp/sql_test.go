@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
 	"net"
@@ -211,6 +212,28 @@ func TestWatchContinuesElsewhere(t *testing.T) {
 			t.Errorf("got answers at %v and %v, want %v and %v", got, last, want, firn.ErrOtherHistory)
 		}
 	})
+}
+
+func TestWatchCopiesItsArguments(t *testing.T) {
+	db := dialSQL(t, tcp.Options{}, &sqlNode{watch: func(_ context.Context, q firn.SQLQuery, yield func(firn.SQLResult, error) bool) {
+		values := append(q.Args, q.Named["blob"], q.Named["n"])
+		yield(firn.SQLResult{Columns: make([]firn.Column, len(values)), Rows: [][]any{values}}, nil)
+	}})
+	blob := []byte{1}
+	args, named := []any{blob, int64(1)}, map[string]any{"blob": blob, "n": int64(1)}
+	watches := map[string]iter.Seq2[firn.SQLResult, error]{
+		"[[[1] 1 <nil> <nil>]]": db.WatchSQL(t.Context(), firn.SQLQuery{Args: args}),
+		"[[[1] 1]]":             db.WatchSQL(t.Context(), firn.SQLQuery{Named: named}),
+	}
+	blob[0], args[1], named["n"] = 2, 2, 2
+	for want, watch := range watches {
+		for got, err := range watch {
+			if fmt.Sprint(got.Rows) != want {
+				t.Errorf("got %v (%v), want %s", got.Rows, err, want)
+			}
+			break
+		}
+	}
 }
 
 func TestWatchWaitsForItsReader(t *testing.T) {
