@@ -13,7 +13,6 @@ import (
 // get one. The result, or an ErrUnknown, has the ids. In the error, those of the
 // operations on schedules follow those of the drafts.
 func (c *Client) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	c.warnOfTypes(ctx, writes)
 	if cmd, rest := firn.SplitCommand(writes); cmd != nil || hasSchedules(writes) {
 		return c.appendEncoded(ctx, cmd, rest)
 	}
@@ -27,7 +26,6 @@ func (c *Client) AppendAt(ctx context.Context, at time.Time, writes ...firn.Writ
 	if err := firn.CheckAppendTime(at); err != nil {
 		return firn.Appended{}, err
 	}
-	c.warnOfTypes(ctx, writes)
 	body := wire.NewBuffer(estimate(writes))
 	defer body.Free()
 	return c.append(ctx, wire.KindAppendAt, body, wire.BeginAppendAt(body.B, at, len(writes)), writes)

@@ -36,8 +36,6 @@ type Client struct {
 
 	tokens tokens
 
-	typeChecks typeChecks
-
 	followed atomic.Uint32 // number of subscriptions that were started; they go to the nodes in turn
 
 	mu      sync.Mutex

@@ -29,9 +29,6 @@ type Options struct {
 	// by several goroutines. nil: [slog.Warn].
 	Warn func(message string)
 
-	// SkipTypeCheck keeps the client from asking whether the types in conditions are misspelt.
-	SkipTypeCheck bool
-
 	// ReadOnly makes the client refuse every call that can change the store, whatever the token
 	// allows. Such a call fails with [firn.ErrForbidden], and is not sent. That includes consuming
 	// a group's events. The dry runs of Deploy, Rewind and Redeliver are allowed.

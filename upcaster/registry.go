@@ -82,6 +82,17 @@ func combine(definitions []*Definition) (r *Registry, misfits []Misfit) {
 	return r, misfits
 }
 
+// Types returns those that the steps for all streams, and for the wanted categories, read or produce.
+func (r *Registry) Types(wanted func(category string) bool) []string {
+	lists := [][]string{slices.Sorted(maps.Keys(r.others.Versions()))}
+	for category, rules := range r.categories {
+		if wanted(category) {
+			lists = append(lists, slices.Sorted(maps.Keys(rules.Versions())))
+		}
+	}
+	return union(lists...)
+}
+
 // For returns the rules of a category; "" is for streams without one.
 func (r *Registry) For(category string) *Rules {
 	if rules := r.categories[category]; rules != nil {

@@ -13,7 +13,7 @@ import (
 //
 //	accounts.ConflictsWith("Debited", "Closed").Decide(ctx, id, command, debit)
 //
-// A misspelt type conflicts with nothing, and a client warns of it. A delete, truncation or erasure of the
+// A node refuses a type that looks misspelt. A delete, truncation or erasure of the
 // stream always conflicts, and so does any event if the stream had none, or has a retention policy. Save still
 // expects the exact revision.
 func (r *Repository[S]) ConflictsWith(types ...string) *Repository[S] {

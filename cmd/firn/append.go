@@ -191,7 +191,6 @@ func runAppend(s *session, l appendLine) error {
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{l.Draft.ID}, func() string { return l.command() })
 	}
-	s.noteConditions(writes)
 	return printAppended(s.print, &done)
 }
 

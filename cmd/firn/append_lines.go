@@ -151,7 +151,6 @@ func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
 		return done, unknownOutcome(err, appendline.IDs(all.Writes), func() string { return keepLines(lines) })
 	}
 	s.noteSchedules(done.Schedules)
-	s.noteConditions(all.InOrder())
 	return all.Result(done), nil
 }
 

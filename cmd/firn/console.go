@@ -132,8 +132,7 @@ type session struct {
 	print    *output.Printer
 	patience *patience.Timer
 
-	askedPaused       bool     // see notePaused
-	checkedConditions []string // see noteConditions
+	askedPaused bool // see notePaused
 }
 
 func (c *console) newPrinter() (*output.Printer, error) {

@@ -97,7 +97,7 @@ func (c *console) dialClient(ctx context.Context, addrs string) (*client.Client,
 	}
 	o := client.Options{
 		Name: cmp.Or(c.clientName, "firn"), Timeout: c.timeout, Outage: c.outage, TLS: config, TokenSource: c.rereadToken(),
-		ClusterID: cluster, Warn: c.warnOfNodes, SkipTypeCheck: true, ReadOnly: c.forAssistant,
+		ClusterID: cluster, Warn: c.warnOfNodes, ReadOnly: c.forAssistant,
 	}
 	if o.TokenSource == nil {
 		o.Token = token

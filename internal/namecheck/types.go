@@ -59,6 +59,12 @@ const (
 	addValueHint = "correct the value, or add a rule that sets it"
 )
 
+// Declares reports whether a type has a schema, or a rule of its own, in one of some categories.
+func (d *Declared) Declares(categories []string, typ string) bool {
+	hasRule := func(fold *snapshot.Declared) bool { return slices.Contains(fold.Types(), typ) }
+	return d.Schemas.hasType(categories, typ) || slices.ContainsFunc(d.foldsOf(categories), hasRule)
+}
+
 // Check evaluates a type.
 func (d *Declared) Check(t Type) Verdict {
 	if firn.IsSystem(t.Name) {

@@ -5,7 +5,6 @@ package servertest_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,35 +12,6 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/server/servertest"
 )
-
-func TestClientWarnsOfMisspeltTypes(t *testing.T) {
-	t.Parallel()
-	ctx, cluster := t.Context(), servertest.Start(t, 1)
-	warnings := make(chan string, 10)
-	db, err := client.Dial(ctx, cluster.Address(0), client.Options{Warn: func(message string) { warnings <- message }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = db.Close() }()
-	event := func(stream, typ string) firn.Write { return firn.To(stream, firn.Any, firn.Draft{Type: typ}) }
-	for _, writes := range [][]firn.Write{
-		{event("order-1", "OrderPaid"), firn.UnlessHas("order-1", "OrderPaid", "OrderCancelled")},
-		{event("orders-1", "Listed"), firn.UnlessHas("orders-1", "Closed")},
-		{event("order-2", "Noted"), firn.UnlessHas("order-2", "OrderPayed")},
-		{event("order-3", "Noted"), firn.UnlessHas("order-3", "OrderPayed")},
-		{firn.ScheduleIn("k", time.Hour, event("order-1", "Expired"), firn.UnlessHas("order-1", "Notde"))},
-	} {
-		if _, err := db.Append(ctx, writes...); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got := <-warnings + <-warnings
-	for _, want := range []string{`"OrderPayed"`, `did you mean "OrderPaid"`, `did you mean "Noted"`} {
-		if strings.Count(got, want) != 1 || len(warnings) > 0 {
-			t.Errorf("the warnings should have %s once: %s, and %d more", want, got, len(warnings))
-		}
-	}
-}
 
 func TestStateOrInitial(t *testing.T) {
 	t.Parallel()

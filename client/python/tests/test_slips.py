@@ -3,9 +3,7 @@
 import json
 import logging
 import threading
-import time
 from dataclasses import dataclass, make_dataclass
-from datetime import timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -187,18 +185,3 @@ def test_not_now_spends_no_attempt(db: Firn, name: str, caplog: pytest.LogCaptur
     db.work(name, handle, stop=stop)
     assert attempts == [1, 1, 1]
     assert [(record.levelname, record.exc_info) for record in caplog.records] == [("INFO", None)] * 2
-
-
-def test_a_misspelt_type_is_logged_once(either: Any, name: str, caplog: pytest.LogCaptureFixture) -> None:
-    stream = f"{name}-1"
-    either.append(NewEvent(stream, "Credited", unless_has=["Credited", "Closed"]))
-    for _ in range(2):
-        either.decide(stream, COUNT, lambda _: [NewEvent(stream, "Debited")], conflicts_with=["Debitted"])
-    later = NewEvent(stream, "Expired", unless_has="Creditted")
-    either.append(firn.SetSchedule(name, timedelta(hours=1), [later]))
-    for _ in range(3000):
-        if len(caplog.messages) < 2:
-            time.sleep(0.01)
-    assert len(caplog.messages) == 2
-    assert '"Debitted"; did you mean "Debited"' in caplog.text
-    assert '"Creditted"; did you mean "Credited"' in caplog.text

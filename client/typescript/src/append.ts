@@ -1,5 +1,4 @@
 import { type Cause, causeIds } from "./cause.js";
-import { warnOfTypes } from "./check-types.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
@@ -53,8 +52,6 @@ export async function append(
   const about = { stream: events[0]?.stream ?? stream, events: events.length };
   return tracing.append(about, async (trace) => {
     const body = await encode(writes, { stream, declared, trace }, expect, commandId);
-    const checking = warnOfTypes(session, body, call);
-    if (checking) await checking;
     // The mark keeps decide from taking a plain append for its own.
     const plain =
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;

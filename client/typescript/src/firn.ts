@@ -117,7 +117,6 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
       events,
       tracing,
       decisions: new Queues(),
-      typeChecks: new Set(),
     };
     this.#check("new Firn", options);
   }
@@ -139,8 +138,8 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   }
 
   get #session(): Session<E> {
-    const { events, tracing, decisions, typeChecks } = this.#shared;
-    return { transport: this.#transport, events, tracing, decisions, typeChecks };
+    const { events, tracing, decisions } = this.#shared;
+    return { transport: this.#transport, events, tracing, decisions };
   }
 
   /** Stores events, checks conditions and changes schedules: all of it, or nothing. */

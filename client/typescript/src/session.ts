@@ -10,6 +10,4 @@ export interface Session<E extends EventShape = EventShape> {
   events: Events<E> | undefined;
   tracing: Tracing;
   decisions: Queues;
-  /** The questions about types that were asked. */
-  typeChecks: Set<string>;
 }

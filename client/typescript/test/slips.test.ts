@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
 import {
   Firn,
   type FirnOptions,
@@ -197,21 +196,4 @@ test("NotNow spends no attempt", async (t) => {
   assert.deepEqual(attempts, [1, 1, 1]);
   assert.equal(logged.mock.callCount(), 2);
   assert.deepEqual(warnings, []);
-});
-
-test("a misspelt type warns once", { timeout: 60_000 }, async () => {
-  const { firn, warnings } = client();
-  const stream = "purse-1";
-  await firn.append(stream, [{ type: "Credited", unlessHas: ["Credited", "Closed"] }]);
-  for (let i = 0; i < 2; i++)
-    await firn.decide(counter, { stream, conflictsWith: ["Debitted"] }, () => [
-      { type: "Debited" },
-    ]);
-  await firn.append(stream, [
-    { schedule: "k", due: "1h", events: [{ type: "Expired", unlessHas: ["Creditted"] }] },
-  ]);
-  while (warnings.length < 2) await setTimeout(10);
-  assert.equal(warnings.length, 2);
-  assert.match(String(warnings), /"Debitted"; did you mean "Debited"/);
-  assert.match(String(warnings), /"Creditted"; did you mean "Credited"/);
 });

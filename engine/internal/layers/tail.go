@@ -15,7 +15,7 @@ type Tail struct {
 	View
 	Digest    hash.Hash // SHA-256 of the records' digests
 	Summary   keys.Summary
-	types     map[string]struct{} // the names in Summary.Types
+	types     map[string]struct{} // the names in Types
 	FirstTime int64
 	Continued int // number of streams that do not begin in this layer
 	hashBuf   []byte
@@ -90,8 +90,9 @@ func (t *Tail) Add(stream uint32, n *record.Node, d *record.Draft, h IDHashes, n
 		t.Untagged[place] = keys.HashType(d.Type)
 	}
 	t.NewestID = max(t.NewestID, keys.IDTime(d.ID))
-	if _, known := t.types[string(d.Type)]; !known && !t.Summary.Types.More {
+	if _, known := t.types[string(d.Type)]; !known {
 		name := string(d.Type)
+		t.Types = append(t.Types, name)
 		t.Summary.Types.Add(name)
 		t.types[name] = struct{}{}
 	}

@@ -22,6 +22,7 @@ type View struct {
 	Bytes   int            // size of the records
 	IDs     []keys.IDEntry // only for the open layer; others have their table in c
 	index   *streamIndex   // only in the views of a Tail
+	Types   []string       // likewise; each once, in the order of their first events
 
 	// Only in the views of a Tail, so that the index of tags need not touch most records.
 	Untagged []uint64 // by place: the hash of the type of an event without tags; else 0

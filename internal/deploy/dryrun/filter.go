@@ -1,7 +1,6 @@
 package dryrun
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +25,7 @@ type Filter struct {
 	// Written has types that the caller is about to append. They count as if they were stored.
 	Written []string
 
-	// OfCondition says that an append waits for the check. Its streams need not exist, and similar types
+	// OfCondition says that a user waits for the check. Its streams need not exist, and similar types
 	// come only from the newest events.
 	OfCondition bool
 
@@ -42,38 +41,6 @@ func GroupFilter(g *firn.Group) Filter {
 		f.Types = append(f.Types, item.Types...)
 	}
 	return f
-}
-
-// ConditionFilters returns one for each condition with types among the writes of an append, also within its schedules.
-func ConditionFilters(writes []firn.Write) (all []Filter) {
-	var conditions []*firn.Condition
-	var written []string
-	var add func([]firn.Write)
-	add = func(writes []firn.Write) {
-		for _, w := range writes {
-			for i := range w.Drafts {
-				written = append(written, w.Drafts[i].Type)
-			}
-			if w.Condition != nil {
-				conditions = append(conditions, w.Condition)
-			}
-			if w.Schedule != nil {
-				add(w.Schedule.Writes)
-			}
-		}
-	}
-	add(writes)
-	written = slices.Compact(slices.Sorted(slices.Values(written)))
-	for _, c := range conditions {
-		f := Filter{Stream: c.Stream, Categories: []string{cmp.Or(c.Category, firn.Category(c.Prefix))}, Written: written, OfCondition: true}
-		for _, item := range c.FailIfEventsMatch {
-			f.Types = append(f.Types, item.Types...)
-		}
-		if f.Types != nil {
-			all = append(all, f)
-		}
-	}
-	return all
 }
 
 // categories returns those in which the filter's types are; only "" for all.

@@ -36,11 +36,11 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // constraints see [constraints.Checker.ProposeThen].
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
 	a := pendingAppend{service: s, ctx: ctx, start: s.machineNow(), writes: writes, done: done}
-	if isLarge(writes) || s.arrivals.mustWait(ctx) {
+	if isLarge(writes) || s.arrivals.mustWait(ctx) || !s.typesPass(ctx, writes) {
 		go a.checkAside(actor, s.arrivals.enter(ctx))
 		return
 	}
-	if a.check(actor) {
+	if a.check(actor, true) {
 		a.route()
 	}
 }
@@ -60,9 +60,12 @@ type pendingAppend struct {
 }
 
 // check completes the append, or answers it and returns false.
-func (a *pendingAppend) check(actor string) bool {
+func (a *pendingAppend) check(actor string, typesPass bool) bool {
 	var err error
 	a.item, a.events, err = a.service.appendItem(a.ctx, actor, time.Time{}, a.writes)
+	if err == nil && !typesPass {
+		err = a.service.checkTypes(a.ctx, a.writes)
+	}
 	if err == nil {
 		a.replica, err = a.service.current()
 	}
@@ -75,7 +78,7 @@ func (a *pendingAppend) check(actor string) bool {
 func (a pendingAppend) checkAside(actor string, arrived arrival) {
 	defer a.service.arrivals.leave(arrived)
 	_ = fair.Pass(a.ctx) // the log tells a caller who has given up that nothing was done
-	ok := a.check(actor)
+	ok := a.check(actor, false)
 	arrived.awaitEarlier()
 	if ok {
 		a.route()
@@ -147,6 +150,9 @@ func (a pendingAppend) endResent(result command.Result, err error) {
 func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writes []command.Write) (firn.Appended, error) {
 	start := s.machineNow()
 	item, events, err := s.appendItem(ctx, actor, at, writes)
+	if err == nil {
+		err = s.checkTypes(ctx, writes)
+	}
 	var result command.Result
 	if err == nil {
 		result, err = s.proposeSearched(ctx, item)

@@ -44,6 +44,9 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if err := s.checkSchemas(ctx, writes); err != nil {
 		return nil, events, err
 	}
+	if err := s.checkTypes(ctx, writes); err != nil {
+		return nil, events, err
+	}
 	history.Writes, err = s.withoutErased(ctx, writes)
 	return &history, events, err
 }

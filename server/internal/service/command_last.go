@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -18,6 +19,9 @@ const (
 
 // admitLast checks a decision on the last event of a query. Its warning is stored, since the answer may be lost.
 func (s *Service) admitLast(ctx context.Context, e *engine.Engine, who commandCaller, last *firn.Condition, writes []command.Write, first firstEvent) (a admission, _ error) {
+	if err := s.checkTypes(ctx, append(slices.Clip(writes), command.Write{Condition: last})); err != nil {
+		return a, err
+	}
 	check, err := e.CheckLast(ctx, last, writes, s.options.Now())
 	if err != nil {
 		return a, err

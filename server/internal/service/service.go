@@ -25,6 +25,7 @@ import (
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/slowlog"
 	"github.com/firndb/firn/server/internal/tasks"
+	"github.com/firndb/firn/server/internal/typecheck"
 	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/server/internal/usage"
 )
@@ -78,6 +79,7 @@ type Replica struct {
 
 	checker *constraints.Checker // set by [Service.Use]
 	unique  *unique.Index        // likewise
+	types   *typecheck.Checker   // likewise
 
 	begun     sync.Once
 	firstHead firn.Position // when it began to serve; all later events were stored at command.VersionMin or above
@@ -180,6 +182,7 @@ func (s *Service) Use(r *Replica) {
 		s.Callers.joining.Store(r.Joining)
 		r.unique = s.newUniqueIndex(r)
 		r.checker = s.newChecker(r)
+		r.types = s.newTypeChecker(r)
 	}
 	s.Callers.replica.Store(r)
 	s.replica.Store(r)

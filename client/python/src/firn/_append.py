@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from uuid import UUID
 
-from ._check_types import warn_of_types
 from ._effects import Operation
 from ._ids import command_uuid, derive_id, parse_node_uuid
 from ._json import Json
@@ -54,7 +53,6 @@ def append(session: Session, *parts: Part, command_id: str | UUID | None = None)
 def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: Json) -> Operation[Appended]:
     """`mark` is what a node compares to tell a retry from another command. It may be empty."""
     body = encode(parts, command, current_origin())
-    yield from warn_of_types(session, body)
     try:
         return (yield from _send(session, body, command, mark))
     except IdReusedError:

@@ -122,7 +122,6 @@ class Session:
         if timeout <= 0:
             raise ValueError(f"the timeout is {timeout}; pass a positive number of seconds")
         self.timeout = timeout
-        self.type_checks: set[tuple[str, ...]] = set()  # the questions asked, and the warnings given
         self._start = start
         self._sign_in(token)
         self._nodes = _Nodes(self._given[0])

@@ -46,7 +46,6 @@ public final class Appender {
         PartEncoder.encode(parts, command, session.codec()).toBuilder()
             .put("command", mark.asMap().isEmpty() ? null : mark)
             .build();
-    session.shared(TypeChecks.class, TypeChecks::new).warnOfTypes(session, given);
     Json body = Origin.current().applyTo(given);
     try {
       return send(session, body, command);

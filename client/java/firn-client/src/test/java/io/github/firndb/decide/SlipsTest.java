@@ -145,17 +145,6 @@ class SlipsTest extends StoreTestBase {
     assertThat(warnings).isEmpty();
   }
 
-  @Test
-  void misspeltTypeWarnsOnce() {
-    firn.append(NewEvent.of(stream, "Credited").unlessHas("Credited", "Closed"));
-    for (int i = 0; i < 2; i++) {
-      write(Command.on(stream).conflictsWith("Debitted"), NewEvent.of(stream, "Debited"));
-    }
-    firn.append(NewEvent.of(stream, "Expired").unlessHas("Creditted"));
-    until(() -> warnings.size() >= 2);
-    assertThat(warnings).containsExactly("unknown_type", "unknown_type");
-  }
-
   private static Json spelt(String type) {
     return Json.of(Map.of(type, Map.of("amount", 10)));
   }

@@ -1,0 +1,186 @@
+// Package typecheck refuses an append whose condition names a misspelt type. Such a condition matches
+// nothing, so it would always hold. Package namecheck has the rule for what is misspelt.
+//
+// The answer depends on what the caller may read, so it is given before the log, and never in Apply.
+//
+// Most conditions cost no read. The [catalog] has the types of the whole store, and an answer holds until
+// that gains a type or a definition changes. Only if some stream has a similar type is the store searched
+// for it in the condition's [scope], and from then on only its new events.
+package typecheck
+
+import (
+	"context"
+	"errors"
+	"hash/maphash"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/server/internal/security"
+)
+
+const (
+	// waitMax is how long an append waits for searches. After that it passes unchecked.
+	waitMax = time.Second
+
+	// pauseFactor times as long as an unfinished search took, appends do not wait for the next.
+	pauseFactor = 20
+
+	entriesMax = 1 << 14
+)
+
+// Options has what a checker needs of a node.
+type Options struct {
+	Engine *engine.Engine
+	Now    func() time.Time // from which the ages of events are calculated
+
+	// Declared returns the upcasters, and the folds and schemas of the wanted categories.
+	Declared func(wanted func(category string) bool) namecheck.Declared
+
+	// CatchUp waits until the engine has all that was acknowledged.
+	CatchUp func(context.Context) error
+}
+
+// Checker checks the appends to one engine. It is safe for concurrent use.
+type Checker struct {
+	Options
+	catalog catalog
+	seed    maphash.Seed
+
+	mu      sync.RWMutex
+	entries map[uint64]*entry // by the key of a question
+}
+
+type entry struct {
+	searching chan struct{} // a lock, so that concurrent callers share one search
+	answer    atomic.Pointer[answer]
+}
+
+// New returns a checker that knows no types yet.
+func New(o Options) *Checker {
+	c := &Checker{Options: o, seed: maphash.MakeSeed(), entries: map[uint64]*entry{}}
+	c.catalog.init()
+	return c
+}
+
+// Passes reports whether Check would return nil without waiting. It does not block.
+func (c *Checker) Passes(who *security.Account, writes []command.Write) bool {
+	for q := range questions(c.seed, who, writes) {
+		if e := c.find(q.key); e == nil || !c.passes(e.answer.Load()) {
+			return false
+		}
+	}
+	return true
+}
+
+// Check returns an ErrInvalid if a condition of a valid append, or of one of its schedules, names a
+// misspelt type. who is nil for a caller in this process, who may read everything.
+func (c *Checker) Check(ctx context.Context, who *security.Account, schedules engine.ScheduleCaller, writes []command.Write) error {
+	if c.Passes(who, writes) {
+		return nil
+	}
+	limited, cancel := limit(ctx)
+	defer cancel()
+	for q := range questions(c.seed, who, writes) {
+		if c.refusal(limited, &q) == nil {
+			continue
+		}
+		// This node may lack the type's first event, its declaration, or the append's first attempt.
+		if err := c.CatchUp(ctx); err != nil {
+			return err
+		}
+		again, cancel := limit(ctx)
+		refusal := c.refusal(again, &q)
+		cancel()
+		if refusal == nil {
+			continue
+		}
+		if retried, err := isRetry(ctx, c.Engine, writes); retried || err != nil {
+			return err
+		}
+		if stored, err := isStored(c.Engine, schedules, &q); err != nil {
+			return err
+		} else if !stored {
+			return refusal
+		}
+	}
+	return nil
+}
+
+// limit leaves an append at least half of its time.
+func limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	wait := waitMax
+	if deadline, ok := ctx.Deadline(); ok {
+		wait = min(wait, time.Until(deadline)/2)
+	}
+	return context.WithTimeout(ctx, wait)
+}
+
+// passes reports whether an answer accepts its question, and still holds.
+func (c *Checker) passes(a *answer) bool {
+	if a == nil || a.refusal != "" {
+		return false
+	}
+	if !a.pausedUntil.IsZero() {
+		return time.Now().Before(a.pausedUntil)
+	}
+	sight := c.Engine.Sight(time.Time{})
+	if a.head == sight.Head() {
+		return true
+	}
+	listed := c.catalog.latest.Load()
+	return len(a.suspects) == 0 && a.definedAt == sight.DefinedAt() && listed.end == sight.TypesEnd() && a.listed == len(listed.types)
+}
+
+// refusal returns nil if a question's types are not misspelt, or if that cannot be found out in time.
+func (c *Checker) refusal(ctx context.Context, q *question) error {
+	e := c.findOrAdd(q.key)
+	head, _ := c.Engine.Head()
+	select {
+	case e.searching <- struct{}{}:
+		defer func() { <-e.searching }()
+	case <-ctx.Done():
+		return nil
+	}
+	a := e.answer.Load()
+	if isCurrent := a != nil && a.head >= head; !isCurrent && !c.passes(a) {
+		begun := time.Now()
+		var err error
+		if a, err = c.search(ctx, q, a); err != nil {
+			if !errors.Is(ctx.Err(), context.Canceled) { // a caller who leaves shows nothing about the search
+				e.answer.Store(&answer{pausedUntil: time.Now().Add(pauseFactor * time.Since(begun))})
+			}
+			return nil
+		}
+		e.answer.Store(a)
+	}
+	if a.refusal == "" {
+		return nil
+	}
+	return firn.Errorf(firn.ErrInvalid, "%s", a.refusal)
+}
+
+func (c *Checker) find(key uint64) *entry {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.entries[key]
+}
+
+func (c *Checker) findOrAdd(key uint64) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.entries[key] == nil {
+		if len(c.entries) == entriesMax {
+			for random := range c.entries {
+				delete(c.entries, random)
+				break
+			}
+		}
+		c.entries[key] = &entry{searching: make(chan struct{}, 1)}
+	}
+	return c.entries[key]
+}

@@ -1,0 +1,121 @@
+//go:build integration
+
+package typecheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/upcaster"
+)
+
+type fixture struct {
+	*Checker
+	t        *testing.T
+	db       *enginetest.Store
+	searches atomic.Int32 // from the start
+}
+
+// newFixture returns the checker of a store in which an order was paid.
+func newFixture(t *testing.T) *fixture {
+	f := &fixture{t: t, db: enginetest.Open(t, enginetest.Options{})}
+	f.Checker = New(Options{
+		Engine: f.db.Engine(), Now: time.Now, CatchUp: func(context.Context) error { return nil },
+		Declared: func(func(string) bool) namecheck.Declared {
+			f.searches.Add(1)
+			none, _ := upcaster.NewRegistry()
+			return namecheck.Declared{Upcasters: none}
+		},
+	})
+	f.store("order-1", "OrderPaid")
+	return f
+}
+
+func (f *fixture) store(stream, typ string) {
+	if _, err := f.db.Append(f.t.Context(), firn.To(stream, firn.Any, firn.Draft{Type: typ})); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func unlessHas(stream, typ string) []command.Write {
+	return []command.Write{{Condition: firn.UnlessHas(stream, typ).Condition}}
+}
+
+func (f *fixture) check(stream, typ string) error {
+	return f.Check(f.t.Context(), nil, engine.ScheduleCaller{}, unlessHas(stream, typ))
+}
+
+func TestCallersShareOneSearch(t *testing.T) {
+	f := newFixture(t)
+	var callers sync.WaitGroup
+	for range 50 {
+		callers.Go(func() {
+			if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
+				t.Error(err)
+			}
+		})
+	}
+	if callers.Wait(); f.searches.Load() != 1 {
+		t.Errorf("%d searches", f.searches.Load())
+	}
+}
+
+func TestNewEventsStartNoSearchAgain(t *testing.T) {
+	f := newFixture(t)
+	for i := range 5 {
+		f.store("order-1", fmt.Sprint("Step", i))
+		if err := errors.Join(f.check("order-2", "Closed"), f.check("other-1", "OrderPayed")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	f.store("order-1", "OrderPaid")
+	if !f.Passes(nil, unlessHas("order-2", "Closed")) || f.searches.Load() != 2 {
+		t.Errorf("an append would wait, or %d searches are too many", f.searches.Load())
+	}
+}
+
+func TestAnUnfinishedSearchRefusesNothing(t *testing.T) {
+	f := newFixture(t)
+	f.catalog.updating <- struct{}{}
+	if err := f.check("order-2", "OrderPayed"); err != nil || !f.Passes(nil, unlessHas("order-2", "OrderPayed")) {
+		t.Fatalf("the append is refused, or the next one would wait: %v", err)
+	}
+	<-f.catalog.updating
+	for _, e := range f.entries {
+		e.answer.Store(&answer{pausedUntil: time.Now()})
+	}
+	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
+		t.Errorf("after the pause: %v", err)
+	}
+}
+
+func TestALaggingNodeCatchesUpBeforeItRefuses(t *testing.T) {
+	f := newFixture(t)
+	f.CatchUp = func(context.Context) error {
+		f.store("order-1", "OrderPayed")
+		return nil
+	}
+	if err := f.check("order-2", "OrderPayed"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestEntriesAreLimited(t *testing.T) {
+	f := newFixture(t)
+	for key := range uint64(entriesMax + 10) {
+		f.findOrAdd(key)
+	}
+	if len(f.entries) != entriesMax {
+		t.Errorf("%d entries", len(f.entries))
+	}
+}

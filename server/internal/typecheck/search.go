@@ -1,0 +1,158 @@
+package typecheck
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/internal/shell"
+)
+
+// suspectsMax limits the memory of an answer, for each type of its question.
+const suspectsMax = 64
+
+// answer is what a search has found. It does not change.
+type answer struct {
+	refusal     string    // "": no type is misspelt
+	pausedUntil time.Time // if the search did not finish; all other fields are then zero
+
+	head, definedAt firn.Position
+	listed          int      // the number of types in the catalog
+	suspects        []string // those of them that resemble one of the question, and that the scope lacks
+}
+
+// search answers a question. It continues the earlier answer, which may be nil, if it can.
+func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*answer, error) {
+	sight, listed, err := c.catalog.update(ctx, &c.Options)
+	if err != nil {
+		return nil, err
+	}
+	a := &answer{head: sight.Head(), definedAt: sight.DefinedAt(), listed: len(listed)}
+	if earlier.continuesTo(a) && !slices.ContainsFunc(q.types, func(typ string) bool { return resembling(typ, listed[earlier.listed:]) != nil }) {
+		a.suspects = earlier.suspects
+		if found, err := q.firstOf(ctx, sight, a.suspects, earlier.head); found == "" || err != nil {
+			return a, err
+		}
+		a.suspects = nil
+	}
+	s := search{question: q, engine: c.Engine, sight: sight, listed: listed, declared: c.Declared(q.overlaps)}
+	s.renamed = s.declared.Upcasters.Types(q.overlaps)
+	for _, typ := range q.types {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		verdict, suspects, err := s.evaluate(ctx, typ)
+		if err != nil {
+			return nil, err
+		}
+		if a.suspects = append(a.suspects, suspects...); verdict != (namecheck.Verdict{}) {
+			a.refusal = q.describe(typ, verdict)
+			break
+		}
+	}
+	return a, nil
+}
+
+// continuesTo reports whether only new events can make a later answer differ.
+func (a *answer) continuesTo(later *answer) bool {
+	return a != nil && a.refusal == "" && a.pausedUntil.IsZero() && a.definedAt == later.definedAt
+}
+
+// resembling returns the types that may be meant by another.
+func resembling(typ string, types []string) (all []string) {
+	alone := namecheck.Hint(typ, nil)
+	for i := 0; i < len(types) && len(all) < suspectsMax; i++ {
+		if namecheck.Hint(typ, types[i:i+1]) != alone {
+			all = append(all, types[i])
+		}
+	}
+	return all
+}
+
+// search has what is known while one question is answered from the start.
+type search struct {
+	*question
+	engine   *engine.Engine
+	sight    engine.Sight
+	listed   []string
+	declared namecheck.Declared
+	renamed  []string // the types that upcasters name
+}
+
+// evaluate returns why a type is misspelt. If it is not, an event of one of the suspects may change that.
+func (s *search) evaluate(ctx context.Context, typ string) (none namecheck.Verdict, suspects []string, _ error) {
+	t := namecheck.Type{Name: typ, Categories: []string{s.category}, Beside: s.types, Stored: slices.Clone(s.renamed)}
+	if s.declared.Declares(t.Categories, typ) || slices.Contains(s.renamed, typ) {
+		return none, nil, nil
+	}
+	for _, w := range s.written {
+		if w.typ == typ {
+			return none, nil, nil
+		}
+		if s.category == "" || s.category == w.category {
+			t.Stored = append(t.Stored, w.typ)
+		}
+	}
+	suspects = slices.DeleteFunc(resembling(typ, s.listed), func(other string) bool { return slices.Contains(s.types, other) })
+	verdict := s.declared.Check(t)
+	if verdict == none && len(suspects) == 0 {
+		return none, nil, nil
+	}
+	mayExist := slices.Contains(s.listed, typ) || len(s.listed) == typesMax
+	if mayExist {
+		if found, err := s.firstOf(ctx, s.sight, []string{typ}, 0); found != "" || err != nil {
+			return none, nil, err
+		}
+	}
+	found, err := s.firstOf(ctx, s.sight, suspects, 0)
+	if found != "" {
+		t.Stored = append(t.Stored, found)
+		verdict = s.declared.Check(t)
+	}
+	if verdict == none || err != nil {
+		return none, suspects, err
+	}
+	if mayExist && s.sight.MayHide() {
+		if hidden, err := s.hasHidden(ctx, typ); hidden || err != nil {
+			return none, nil, err
+		}
+	}
+	return verdict, nil, nil
+}
+
+// firstOf returns the first of some types that a visible event after a position has, or "".
+func (s *scope) firstOf(ctx context.Context, sight engine.Sight, types []string, after firn.Position) (string, error) {
+	allowed, denied := s.prefixes()
+	if len(types) == 0 || len(allowed) == 0 {
+		return "", nil
+	}
+	for count, err := range sight.Count(ctx, engine.CountQuery{From: after + 1, To: sight.Head(), StreamPrefixes: allowed, ExceptPrefixes: denied, Types: types}) {
+		return count.Type, err
+	}
+	return "", nil
+}
+
+// hasHidden also sees deleted and expired events, which show as well as others that a type is spelt right.
+func (s *search) hasHidden(ctx context.Context, typ string) (bool, error) {
+	allowed, _ := s.prefixes()
+	for stored, err := range s.engine.RecordsWithHidden(ctx, firn.Query{All: true, StreamPrefixes: allowed, Types: []string{typ}}) {
+		if err != nil || s.reader == nil || s.reader.Covers(firn.RightRead, stored.Stream) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// describe recommends the schema true, because that accepts every event, even one that is not JSON.
+func (s *scope) describe(typ string, verdict namecheck.Verdict) string {
+	declare := "echo true | firn schema create - --type " + shell.Quote(typ)
+	if s.category != "" {
+		declare += " --category " + shell.Quote(s.category)
+	}
+	why := verdict.After(fmt.Sprintf("the condition would never match: no event has the type %q", typ))
+	return fmt.Sprintf("%s (if the name is right, declare it: %s)", why, declare)
+}
