@@ -2,9 +2,12 @@ package engine
 
 import (
 	"context"
+	"slices"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/record"
 )
 
 // TypesCursor is a place in the list of each layer's types. The zero value is the start.
@@ -44,4 +47,31 @@ func (s Sight) NextTypes(ctx context.Context, from TypesCursor) (types []string,
 		types = append(types, count.Type)
 	}
 	return types, next, nil
+}
+
+// LacksTypesAfter reports whether no event after a position has one of some stored types, in the wanted
+// streams. It looks only at the open layer, which is in memory, and returns false if that is not enough.
+func (s Sight) LacksTypesAfter(after firn.Position, types []string, wanted func(stream string) bool) bool {
+	tail := s.state.Tail
+	if after+1 < tail.First {
+		return false
+	}
+	hashes := make([]uint64, 0, 8)
+	for _, typ := range types {
+		hashes = append(hashes, keys.HashType([]byte(typ)))
+	}
+	for place := int(after + 1 - tail.First); place < len(tail.Records); place++ {
+		r, hash := &tail.Records[place], tail.Untagged[place]
+		if hasOtherType := hash != 0 && !slices.Contains(hashes, hash); hasOtherType || !wanted(tail.Streams[r.Stream]) {
+			continue
+		}
+		_, draft, err := record.ParseNode(tail.Streams[r.Stream], tail.BytesOf(r))
+		if err != nil {
+			return false
+		}
+		if d, err := record.ParseDraft(draft); err != nil || slices.Contains(hashes, keys.HashType(d.Type)) {
+			return false
+		}
+	}
+	return true
 }

@@ -30,6 +30,9 @@ const (
 	// pauseFactor times as long as an unfinished search took, appends do not wait for the next.
 	pauseFactor = 20
 
+	// glanceEventsMax is how many new events Passes looks at.
+	glanceEventsMax = 1 << 13
+
 	entriesMax = 1 << 14
 )
 
@@ -70,7 +73,7 @@ func New(o Options) *Checker {
 // Passes reports whether Check would return nil without waiting. It does not block.
 func (c *Checker) Passes(who *security.Account, writes []command.Write) bool {
 	for q := range questions(c.seed, who, writes) {
-		if e := c.find(q.key); e == nil || !c.passes(e.answer.Load()) {
+		if e := c.find(q.key); e == nil || !c.passes(e, &q.scope) {
 			return false
 		}
 	}
@@ -120,8 +123,9 @@ func limit(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, wait)
 }
 
-// passes reports whether an answer accepts its question, and still holds.
-func (c *Checker) passes(a *answer) bool {
+// passes reports whether an entry's answer accepts its question, and still holds.
+func (c *Checker) passes(e *entry, s *scope) bool {
+	a := e.answer.Load()
 	if a == nil || a.refusal != "" {
 		return false
 	}
@@ -129,11 +133,23 @@ func (c *Checker) passes(a *answer) bool {
 		return time.Now().Before(a.pausedUntil)
 	}
 	sight := c.Engine.Sight(time.Time{})
-	if a.head == sight.Head() {
+	if a.head >= sight.Head() {
 		return true
 	}
 	listed := c.catalog.latest.Load()
-	return len(a.suspects) == 0 && a.definedAt == sight.DefinedAt() && listed.end == sight.TypesEnd() && a.listed == len(listed.types)
+	if a.definedAt != sight.DefinedAt() || listed.end != sight.TypesEnd() || a.listed != len(listed.types) {
+		return false
+	}
+	if len(a.suspects) == 0 {
+		return true
+	}
+	if sight.Head()-a.head > glanceEventsMax || !sight.LacksTypesAfter(a.head, a.suspects, s.has) {
+		return false
+	}
+	later := *a
+	later.head = sight.Head()
+	e.answer.CompareAndSwap(a, &later)
+	return true
 }
 
 // refusal returns nil if a question's types are not misspelt, or if that cannot be found out in time.
@@ -146,8 +162,11 @@ func (c *Checker) refusal(ctx context.Context, q *question) error {
 	case <-ctx.Done():
 		return nil
 	}
+	if c.passes(e, &q.scope) {
+		return nil
+	}
 	a := e.answer.Load()
-	if isCurrent := a != nil && a.head >= head; !isCurrent && !c.passes(a) {
+	if a == nil || a.head < head || !a.pausedUntil.IsZero() {
 		begun := time.Now()
 		var err error
 		if a, err = c.search(ctx, q, a); err != nil {

@@ -21,13 +21,13 @@ import (
 
 type fixture struct {
 	*Checker
-	t        *testing.T
+	t        testing.TB
 	db       *enginetest.Store
 	searches atomic.Int32 // from the start
 }
 
 // newFixture returns the checker of a store in which an order was paid.
-func newFixture(t *testing.T) *fixture {
+func newFixture(t testing.TB) *fixture {
 	f := &fixture{t: t, db: enginetest.Open(t, enginetest.Options{})}
 	f.Checker = New(Options{
 		Engine: f.db.Engine(), Now: time.Now, CatchUp: func(context.Context) error { return nil },
@@ -79,8 +79,24 @@ func TestNewEventsStartNoSearchAgain(t *testing.T) {
 		}
 	}
 	f.store("order-1", "OrderPaid")
-	if !f.Passes(nil, unlessHas("order-2", "Closed")) || f.searches.Load() != 2 {
+	if !f.Passes(nil, unlessHas("order-2", "Closed")) || !f.Passes(nil, unlessHas("other-1", "OrderPayed")) || f.searches.Load() != 2 {
 		t.Errorf("an append would wait, or %d searches are too many", f.searches.Load())
+	}
+}
+
+func TestASimilarTypeIsNoticedWhenItReachesTheCategory(t *testing.T) {
+	f := newFixture(t)
+	for i, tags := range [][]string{nil, {"order:1"}} {
+		stream := fmt.Sprintf("other%d-1", i)
+		if err := f.check(stream, "OrderPayed"); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := f.db.Append(t.Context(), firn.To(stream, firn.Any, firn.Draft{Type: "OrderPaid", Tags: tags})); err != nil {
+			t.Fatal(err)
+		}
+		if err := f.check(stream, "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
+			t.Errorf("with the tags %q: %v", tags, err)
+		}
 	}
 }
 
@@ -117,5 +133,19 @@ func TestEntriesAreLimited(t *testing.T) {
 	}
 	if len(f.entries) != entriesMax {
 		t.Errorf("%d entries", len(f.entries))
+	}
+}
+
+func BenchmarkPasses(b *testing.B) {
+	f := newFixture(b)
+	writes, err := command.EncodeWrites(b.Context(), []firn.Write{firn.To("order-2", firn.Any, firn.Draft{Type: "Noted"}), firn.UnlessHas("order-2", "Closed")})
+	if err == nil {
+		err = f.Check(b.Context(), nil, engine.ScheduleCaller{}, writes)
+	}
+	f.store("order-1", "OrderPaid")
+	for b.Loop() {
+		if err != nil || !f.Passes(nil, writes) {
+			b.Fatal(err)
+		}
 	}
 }

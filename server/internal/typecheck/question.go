@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -43,6 +44,10 @@ func scopeOf(who *security.Account, c *firn.Condition) scope {
 		s.reader = who
 	}
 	return s
+}
+
+func (s *scope) has(stream string) bool {
+	return strings.HasPrefix(stream, s.prefix) && (s.reader == nil || s.reader.Covers(firn.RightRead, stream))
 }
 
 // prefixes returns how the names of the streams begin, and how they do not.

@@ -140,7 +140,7 @@ func (s *scope) firstOf(ctx context.Context, sight engine.Sight, types []string,
 func (s *search) hasHidden(ctx context.Context, typ string) (bool, error) {
 	allowed, _ := s.prefixes()
 	for stored, err := range s.engine.RecordsWithHidden(ctx, firn.Query{All: true, StreamPrefixes: allowed, Types: []string{typ}}) {
-		if err != nil || s.reader == nil || s.reader.Covers(firn.RightRead, stored.Stream) {
+		if err != nil || s.has(stored.Stream) {
 			return err == nil, err
 		}
 	}
