@@ -19,13 +19,13 @@ import (
 var (
 	crossingTeams = []string{"shop", "bank"} // each is a category, and a user with rights on it
 	crossingUsers = []string{"admin", "clerk", "shop", "bank"}
-	crossingTypes = []string{"Placed", "Paied", "Paid", "Settled"}
+	crossingTypes = []string{"Placed", "Remitted", "Paid", "Settled"}
 	crossingTags  = []string{"room:0", "room:1", "room:2"}
 
 	// Upcasters rename each of these to the next.
-	crossingRenames = []string{"Paied", "Paid", "Settled"}
+	crossingRenames = []string{"Remitted", "Paid", "Settled"}
 	// The rule for tags applies to events that are stored with one of these types.
-	crossingTaggedTypes = []string{"Placed", "Paied"}
+	crossingTaggedTypes = []string{"Placed", "Remitted"}
 )
 
 // instantAge is the only limit of age that expires, so that no step has to wait: an event is
