@@ -71,7 +71,7 @@ func newStepped(t *testing.T, o Options) stepped {
 
 	o.Views.Off = true
 	service, r := New(o), &Replica{Engine: e, Log: raft}
-	r.checker = service.newChecker(r)
+	r.checker, r.types = service.newChecker(r), service.newTypeChecker(r)
 	service.replica.Store(r)
 	s.background = service.newBackground(r)
 	return s
