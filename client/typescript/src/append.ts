@@ -1,6 +1,5 @@
 import { checked, list } from "./arguments.js";
 import { type Cause, causeIds } from "./cause.js";
-import { warnOfTypes } from "./check-types.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
@@ -62,8 +61,6 @@ export async function append(
     if (commandId !== undefined) await deriveIds(body, await commandUuid(commandId));
     for (const event of body.events) event.id ??= newId();
     for (const change of body.schedules) change.id ??= newId();
-    const checking = warnOfTypes(session, body, call);
-    if (checking) await checking;
     // The mark keeps decide from taking a plain append for its own.
     const plain =
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
