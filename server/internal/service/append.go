@@ -32,10 +32,9 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // AppendThen is like Append for a caller that does not wait. It calls done
 // once, on any goroutine, maybe before it returns. done must not block. The
 // caller may change the writes after that. Calls with the same ctx for the same stream
-// are proposed in order, unless one searches the archive or has to search again. For streams with
-// constraints see [constraints.Checker.ProposeThen].
+// are stored in order, or fail. For appends to several streams see [constraints.Checker.ProposeThen].
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
-	a := pendingAppend{service: s, ctx: ctx, start: s.machineNow(), writes: writes, done: done}
+	a := pendingAppend{service: s, ctx: ctx, start: s.machineNow(), writes: writes, ticket: s.tickets.draw(ctx, writes), done: done}
 	if isLarge(writes) || s.arrivals.mustWait(ctx) {
 		go a.checkAside(actor, s.arrivals.enter(ctx))
 		return
@@ -56,6 +55,7 @@ type pendingAppend struct {
 	start   time.Time
 	events  int
 	writes  []command.Write
+	ticket  ticket
 	done    func(firn.Appended, error)
 }
 
@@ -84,14 +84,10 @@ func (a pendingAppend) checkAside(actor string, arrived arrival) {
 
 // route proposes a checked append, at once or after a search.
 func (a pendingAppend) route() {
-	switch turns := &a.service.turns; {
-	case turns.mustWait(a.ctx, a.writes), len(a.earlierOnOtherPath()) > 0:
-		turns.inTurn(a.ctx, a.writes, a.propose)
-	case a.proposeCheaply():
-	case tasks.ReachesArchive(a.replica.Engine, a.writes): // no other append is to wait for the bucket
-		go a.searchFirst()
-	default:
-		turns.inTurn(a.ctx, a.writes, a.searchFirst)
+	turns := &a.service.turns
+	mustWait := turns.mustWait(a.ctx, a.writes) || len(a.earlierOnOtherPath()) > 0
+	if mustWait || !a.proposeCheaply() {
+		go a.proposeIn(turns.take(a.ctx, a.writes))
 	}
 }
 
@@ -104,26 +100,39 @@ func (a pendingAppend) proposeCheaply() bool {
 	return ok
 }
 
-// propose does not wait for the result, so that appends to one stream share log entries.
-func (a pendingAppend) propose() {
-	for _, gone := range a.earlierOnOtherPath() {
-		<-gone
+// proposeIn ends the turn before it has the result, so that appends to one stream share log entries.
+func (a pendingAppend) proposeIn(t *turn) {
+	defer t.end()
+	if !tasks.ReachesArchive(a.replica.Engine, a.writes) { // the waits for the bucket overlap
+		t.await()
 	}
-	if !a.proposeCheaply() {
-		a.searchFirst()
-	}
-}
-
-func (a pendingAppend) searchFirst() {
-	item, err := tasks.Search(a.ctx, a.replica.Engine, a.replica.Log, a.item)
+	item, err := a.search()
 	if err != nil {
 		a.end(command.Result{}, err)
 		return
 	}
+	t.await()
+	for _, gone := range a.earlierOnOtherPath() {
+		<-gone
+	}
 	a.submit(item)
 }
 
+func (a pendingAppend) search() (command.Item, error) {
+	if item, ok := tasks.SearchCheaply(a.ctx, a.replica.Engine, a.replica.Log, a.item); ok {
+		return item, nil
+	}
+	return tasks.Search(a.ctx, a.replica.Engine, a.replica.Log, a.item)
+}
+
+// searchAgain holds a turn until it has the result. The order does not matter to a retry, which stores nothing.
 func (a pendingAppend) searchAgain(stale error) {
+	t := a.service.turns.take(a.ctx, a.writes)
+	defer t.end()
+	if isRetry := len(asError(stale).Positions) > 0; !isRetry && !a.ticket.isLatest() {
+		a.end(command.Result{}, firn.Errorf(firn.ErrBusy, "the append must be checked again, and a later one of this connection to its stream may have passed it; nothing was stored, send it again"))
+		return
+	}
 	a.end(a.replica.proposer().Propose(a.ctx, a.item, stale))
 }
 
@@ -147,11 +156,10 @@ func (a pendingAppend) endResent(result command.Result, err error) {
 func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writes []command.Write) (firn.Appended, error) {
 	start := s.machineNow()
 	item, events, err := s.appendItem(ctx, actor, at, writes)
-	var result command.Result
-	if err == nil {
-		result, err = s.proposeSearched(ctx, item)
+	if err != nil {
+		return s.appended(start, events, writes, command.Result{}, err)
 	}
-	return s.appended(start, events, writes, result, err)
+	return s.proposeAppend(ctx, start, events, writes, item)
 }
 
 // appendItem checks the writes and returns them as an item.

@@ -17,11 +17,10 @@ func (g Guard) AppendHistory(ctx context.Context, times []time.Time, writes []co
 	}
 	start := g.s.machineNow()
 	item, events, err := g.s.historyItem(ctx, who.Name, times, writes)
-	var result command.Result
-	if err == nil {
-		result, err = g.s.proposeSearched(ctx, item)
+	if err != nil {
+		return g.s.appended(start, events, writes, command.Result{}, err)
 	}
-	return g.s.appended(start, events, writes, result, err)
+	return g.s.proposeAppend(ctx, start, events, writes, item)
 }
 
 func (s *Service) historyItem(ctx context.Context, actor string, times []time.Time, writes []command.Write) (item command.Item, events int, err error) {

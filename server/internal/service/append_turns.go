@@ -10,7 +10,7 @@ import (
 )
 
 // appendTurns keeps the pipelined appends of one caller to one stream in order, while one of them
-// waits for a search. Appends of other callers, and to other streams, pass it.
+// waits for a search or a check. Appends of other callers, and to other streams, pass it.
 type appendTurns struct {
 	waiting atomic.Int64 // turns that have not ended; mostly 0
 
@@ -61,39 +61,58 @@ func (o *appendTurns) mustWait(ctx context.Context, writes []command.Write) bool
 	return slices.ContainsFunc(pipelines, func(p pipeline) bool { return o.last[p] != nil })
 }
 
-// inTurn calls propose on a new goroutine, once the earlier calls for these streams have returned.
-func (o *appendTurns) inTurn(ctx context.Context, writes []command.Write, propose func()) {
-	pipelines, ended := pipelinesOf(ctx, writes), make(chan struct{})
-	var earlier []chan struct{}
+// turn is the place of an append among those of its caller to the same streams. One goroutine
+// uses it. Nil is the turn of an append that has no order.
+type turn struct {
+	of        *appendTurns // nil once it has ended
+	pipelines []pipeline
+	earlier   []chan struct{}
+	ended     chan struct{}
+}
+
+// take returns the next turn, which must be ended.
+func (o *appendTurns) take(ctx context.Context, writes []command.Write) *turn {
+	t := &turn{of: o, pipelines: pipelinesOf(ctx, writes), ended: make(chan struct{})}
 	o.waiting.Add(1)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.last == nil {
 		o.last = map[pipeline]chan struct{}{}
 	}
-	for _, p := range pipelines {
-		if turn := o.last[p]; turn != nil && turn != ended {
-			earlier = append(earlier, turn)
+	for _, p := range t.pipelines {
+		if earlier := o.last[p]; earlier != nil && earlier != t.ended {
+			t.earlier = append(t.earlier, earlier)
 		}
-		o.last[p] = ended
+		o.last[p] = t.ended
 	}
-	go func() {
-		defer o.endTurn(pipelines, ended)
-		for _, turn := range earlier {
-			<-turn
-		}
-		propose()
-	}()
+	return t
 }
 
-func (o *appendTurns) endTurn(pipelines []pipeline, ended chan struct{}) {
+// await returns once the earlier turns have ended.
+func (t *turn) await() {
+	if t == nil {
+		return
+	}
+	for _, earlier := range t.earlier {
+		<-earlier
+	}
+}
+
+// end waits too, because a later turn knows only of this one.
+func (t *turn) end() {
+	if t == nil || t.of == nil {
+		return
+	}
+	t.await()
+	o := t.of
+	t.of = nil
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, p := range pipelines {
-		if o.last[p] == ended {
+	for _, p := range t.pipelines {
+		if o.last[p] == t.ended {
 			delete(o.last, p)
 		}
 	}
-	close(ended)
+	close(t.ended)
 	o.waiting.Add(-1)
 }

@@ -4,6 +4,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,15 +54,13 @@ func TestOtherAppendsPassSearch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var turns appendTurns
 		to := func(stream string) []command.Write { return []command.Write{{Stream: []byte(stream)}} }
-		searching := make(chan struct{})
-		turns.inTurn(t.Context(), slices.Concat(to("a"), to("a")), func() { <-searching })
+		searching := turns.take(t.Context(), slices.Concat(to("a"), to("a")))
 		other, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		if !turns.mustWait(t.Context(), to("a")) || turns.mustWait(t.Context(), to("b")) || turns.mustWait(other, to("a")) {
 			t.Error("only the same caller's appends to the same stream should wait")
 		}
-		close(searching)
-		synctest.Wait()
+		searching.end()
 		if len(turns.last) > 0 || turns.waiting.Load() > 0 {
 			t.Error("the turn has not ended")
 		}
@@ -109,6 +108,36 @@ func TestPipelinedAppendsKeepTheirOrderOnAllPaths(t *testing.T) {
 		answered.Wait()
 		if status, err := s.replica.Engine.ScheduleStatus(); err != nil || status.Pending > 0 {
 			t.Errorf("%d cancellations have overtaken their schedules: %v", status.Pending, err)
+		}
+	})
+}
+
+// Apply sends an append back if, for example, its category has just got constraints.
+func TestAnAppendThatIsSentBackDoesNotFollowALaterOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, ctx := newStepped(t, Options{}), t.Context()
+		for later, want := range map[string]error{"order-1": firn.ErrBusy, "order-2": nil} {
+			encoded := func(stream string) []command.Write {
+				writes, err := command.EncodeWrites(ctx, []firn.Write{firn.To(stream, firn.Any, firn.Draft{Type: "Placed"})})
+				s.check(err)
+				return writes
+			}
+			answers, writes := make(chan error, 1), encoded("order-1")
+			done := func(_ firn.Appended, err error) { answers <- err }
+			first := pendingAppend{service: s.service, ctx: ctx, writes: writes, ticket: s.service.tickets.draw(ctx, writes), done: done}
+			first.check("")
+			second := encoded(later)
+			// Two streams can share a counter.
+			for later != "order-1" && s.service.tickets.draw(ctx, second).counter == first.ticket.counter {
+				second, first.ticket = encoded(later+firn.NewID().String()), s.service.tickets.draw(ctx, writes)
+			}
+			s.service.AppendThen(ctx, "", second, done)
+			s.check(<-answers)
+
+			first.end(command.Result{Err: command.ErrUnchecked}, nil)
+			if err := <-answers; !errors.Is(err, want) {
+				t.Errorf("after an append to %s: got %v, want %v", later, err, want)
+			}
 		}
 	})
 }

@@ -104,7 +104,10 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if err != nil {
 		return done, err
 	}
+	order := orderOf(ctx)
+	order.lock.await()
 	unlock, err := s.commands.lock(ctx, lockNames(c)...)
+	order.lock.end()
 	if err != nil {
 		return done, err
 	}
@@ -119,6 +122,7 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if err != nil {
 		return done, err
 	}
+	order.propose.await() // before the term is compared, because it can take long
 	if now, err := s.leaderTerm(); err != nil {
 		return done, err
 	} else if now != term { // the locks do not hold on other leaders

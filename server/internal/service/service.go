@@ -102,6 +102,8 @@ type Service struct {
 	definer       definer
 	refusals      refusals
 	turns         appendTurns
+	lockTurns     appendTurns
+	tickets       tickets
 	mixed         mixedAppends
 	arrivals      arrivals
 	slow          *slowlog.Log

@@ -1,6 +1,7 @@
 package tcp
 
 import (
+	"context"
 	"sync"
 	"time"
 
@@ -35,8 +36,7 @@ func (j job) append() {
 		a.done = a.end
 	}
 	a.job, a.began = j, j.conn.server.observed()
-	a.request.Command = nil
-	err := wire.ParseInto(&a.request, j.body.B)
+	store, err := a.parse()
 	if err == nil {
 		err = checkAppend(a.request.Writes, &j.conn.limits)
 	}
@@ -45,11 +45,39 @@ func (j job) append() {
 		return
 	}
 	a.writes = wire.AppendCommandWrites(a.writes, a.request.Writes)
-	if c := a.request.Command; c != nil { // its checks wait
-		go func() { a.end(j.conn.server.backend.AppendCommand(j.ctx(), c, a.writes)) }()
+	if store != nil {
+		j.conn.server.backend.InOrder(j.ctx(), a.writes, func(ctx context.Context) { a.end(store(ctx)) })
 		return
 	}
 	j.conn.server.backend.AppendThen(j.ctx(), a.writes, a.done)
+}
+
+func isAppend(k wire.Kind) bool {
+	return k == wire.KindAppend || k == wire.KindAppendAt || k == wire.KindAppendHistory
+}
+
+// parse sets the request's writes. Unless the append is a plain one, it returns the call that stores it.
+func (a *appending) parse() (store func(context.Context) (firn.Appended, error), err error) {
+	backend, body := a.job.conn.server.backend, a.job.body.B
+	a.request.Command = nil
+	switch a.job.header.Kind {
+	case wire.KindAppendAt:
+		var m wire.AppendAt
+		err = wire.ParseInto(&m, body)
+		a.request.Writes = m.Writes
+		return func(ctx context.Context) (firn.Appended, error) { return backend.AppendAt(ctx, m.Time, a.writes) }, err
+	case wire.KindAppendHistory:
+		var m wire.AppendHistory
+		err = wire.ParseInto(&m, body)
+		a.request.Writes = m.Writes
+		return func(ctx context.Context) (firn.Appended, error) { return backend.AppendHistory(ctx, m.Times, a.writes) }, err
+	}
+	if err := wire.ParseInto(&a.request, body); err != nil || a.request.Command == nil {
+		return nil, err
+	}
+	return func(ctx context.Context) (firn.Appended, error) {
+		return backend.AppendCommand(ctx, a.request.Command, a.writes)
+	}, nil
 }
 
 // end answers the append, and gives a back.
@@ -64,28 +92,6 @@ func (a *appending) end(done firn.Appended, err error) {
 	a.job, a.request.Writes, a.writes = job{}, a.request.Writes[:0], a.writes[:0]
 	a.answer = wire.Appended{Writes: a.answer.Writes[:0]}
 	appendings.Put(a)
-}
-
-func (j job) appendAt(m *wire.AppendAt) (wire.Message, error) {
-	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
-		return nil, err
-	}
-	done, err := j.conn.server.backend.AppendAt(j.ctx(), m.Time, wire.CommandWrites(m.Writes))
-	if err != nil {
-		return nil, err
-	}
-	return new(appended(&done, nil)), nil
-}
-
-func (j job) appendHistory(m *wire.AppendHistory) (wire.Message, error) {
-	if err := checkAppend(m.Writes, &j.conn.limits); err != nil {
-		return nil, err
-	}
-	done, err := j.conn.server.backend.AppendHistory(j.ctx(), m.Times, wire.CommandWrites(m.Writes))
-	if err != nil {
-		return nil, err
-	}
-	return new(appended(&done, nil)), nil
 }
 
 // appended returns the answer to an append. Its list of writes extends the given one.

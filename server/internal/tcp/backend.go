@@ -28,6 +28,7 @@ type Backend interface {
 	// AppendThen must not use the writes after it has called done: the server reuses
 	// their bytes.
 	AppendThen(ctx context.Context, writes []command.Write, done func(firn.Appended, error))
+	InOrder(ctx context.Context, writes []command.Write, call func(context.Context))
 	AppendCommand(ctx context.Context, c *firn.Command, writes []command.Write) (firn.Appended, error)
 	AppendAt(ctx context.Context, at time.Time, writes []command.Write) (firn.Appended, error)
 	AppendHistory(ctx context.Context, times []time.Time, writes []command.Write) (firn.Appended, error)

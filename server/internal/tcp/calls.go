@@ -75,7 +75,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		return
 	}
 	c.meter.AddRequests(1)
-	if handlers[h.Kind] == nil && h.Kind != wire.KindAppend {
+	if handlers[h.Kind] == nil && !isAppend(h.Kind) {
 		c.answerError(h.Call, firn.Errorf(firn.ErrUnsupported, "this node does not support frames of kind %v; it uses protocol version %d", h.Kind, wire.ProtocolVersion))
 		c.free(body)
 		return
@@ -93,7 +93,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		return
 	}
 	j := job{conn: c, header: h, body: body}
-	if h.Kind == wire.KindAppend { // on this goroutine, so that the backend gets them in their order
+	if isAppend(h.Kind) { // on this goroutine, so that the backend gets them in their order
 		j.append()
 		return
 	}

@@ -9,15 +9,13 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// handlers connects each [wire.Operation] with the backend, except Append; see [job.append].
+// handlers connects each [wire.Operation] with the backend, except appends; see [job.append].
 var handlers = [256]handler{
 	// Events and streams.
-	wire.KindAppendAt:      byHand(job.appendAt),
-	wire.KindAppendHistory: byHand(job.appendHistory),
-	wire.KindCopy:          byHand(job.copy),
-	wire.KindRead:          byHand(job.readEvents),
-	wire.KindSubscribe:     byHand(job.subscribe),
-	wire.KindStreams:       listed(streams),
+	wire.KindCopy:      byHand(job.copy),
+	wire.KindRead:      byHand(job.readEvents),
+	wire.KindSubscribe: byHand(job.subscribe),
+	wire.KindStreams:   listed(streams),
 	wire.KindStream: single(func(ctx context.Context, b Backend, m *wire.Stream) (wire.Message, error) {
 		info, err := b.Stream(ctx, m.Name, m.At, firn.Consistency{})
 		return &wire.StreamInfo{Info: info}, err

@@ -118,6 +118,10 @@ func (b *Backend) AppendThen(ctx context.Context, writes []command.Write, done f
 	go func() { done(do(ctx, writes)) }()
 }
 
+func (b *Backend) InOrder(ctx context.Context, _ []command.Write, call func(context.Context)) {
+	go call(ctx)
+}
+
 func (b *Backend) AppendAt(ctx context.Context, at time.Time, writes []command.Write) (firn.Appended, error) {
 	parsed, err := drafts(writes)
 	if err != nil {
