@@ -9,6 +9,7 @@ import { commandUuid, deriveId, newId } from "./ids.js";
 import { stringifyJson } from "./json.js";
 import { type CommandMark, lastUnchecked } from "./mark.js";
 import type { EventPage } from "./read.js";
+import { exactDate } from "./time.js";
 import type { Transport } from "./transport.js";
 import type {
   Appended,
@@ -47,6 +48,7 @@ type Read = (params: Wire) => Promise<EventPage & { command?: StoredCommand }>;
 interface StoredCommand {
   position: Position;
   has_input: boolean;
+  checkpoint_time?: string;
   plain: boolean;
   last_unchecked?: string;
 }
@@ -90,7 +92,7 @@ export async function firstResult(
   const page = await lookUpEither(read, command);
   const firsts = page?.events.map(decodeEvent) ?? [];
   if (page?.command) {
-    const { position, has_input, plain, last_unchecked } = page.command;
+    const { position, has_input, plain, last_unchecked, checkpoint_time } = page.command;
     const events = await eventsFrom(read, command.id, position);
     if (plain && !(await returnsExactly(replay, command.target, events))) {
       const stream = firsts.find((event) => event.position === position)?.stream;
@@ -104,7 +106,9 @@ export async function firstResult(
       transport.warn(retryAssumed(resultOf(events, position).position, why));
     }
     if (last_unchecked) transport.warn(lastUnchecked(last_unchecked));
-    return resultOf(events, position);
+    const result = resultOf(events, position);
+    if (!result.time && checkpoint_time) result.checkpointTime = exactDate(checkpoint_time);
+    return result;
   }
   for (const { position } of firsts) {
     const events = await eventsFrom(read, command.id, position);

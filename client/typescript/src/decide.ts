@@ -124,8 +124,10 @@ async function decideInTurn<S, E extends EventShape>(
     }
     if (loaded.rounded && !fold?.onRounded) transport.warn(roundedState(String(stream)));
     const writes = await decideOn(loaded);
-    if (writes.length === 0)
-      return { writes: [], schedules: [], position, repeated: false, partial };
+    if (writes.length === 0) {
+      const end = { position, checkpointTime: loaded.time };
+      return { writes: [], schedules: [], ...end, repeated: false, partial };
+    }
     const checksLast = onlyLast && condition && !partial;
     const last = checksLast ? { ...encodeCondition(condition), after: position } : undefined;
     try {

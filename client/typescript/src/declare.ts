@@ -164,7 +164,7 @@ export async function declareGroup(
   if (!managed) {
     try {
       const body = { name, ...selection, ...settings, from: formatPoint(from, "lower") };
-      await transport.change({ path: "groups", body }, options);
+      await transport.change({ path: "groups", body, points: [from] }, options);
       return;
     } catch (error) {
       if (!(error instanceof AlreadyExistsError)) throw error;

@@ -80,8 +80,9 @@ export async function* follow<E extends EventShape>(
     erasures: options.erasures,
   };
   let caughtUp = false;
+  const call = { path: "follow", params, points: checkpoint === undefined ? [options.from] : [] };
   const poll = (): Promise<FollowPage> =>
-    transport.send({ path: "follow", params, waitMs: caughtUp ? pollMs : 0 }, { signal, timeout });
+    transport.send({ ...call, waitMs: caughtUp ? pollMs : 0 }, { signal, timeout });
   try {
     for (;;) {
       const page = await poll();

@@ -36,7 +36,13 @@ export async function loadFold<S>(
     return { state: initial.state, position: 0, partial: false, expect: "none" };
   }
   const { position, revision, partial, rounded = false, asOf } = current;
-  const loaded = { state: current.state, position: position ?? 0, partial, rounded };
+  const loaded = {
+    state: current.state,
+    position: position ?? 0,
+    time: current.time,
+    partial,
+    rounded,
+  };
   // Only a stream's first events can be hidden, so a visible event that ends the state is the last.
   if (position !== undefined && revision !== undefined) return { ...loaded, expect: revision };
 

@@ -31,6 +31,7 @@ export interface Loaded<S> {
   state: S;
   /** Of the last event in the state, or 0. */
   position: Position;
+  time?: Date;
   partial: boolean;
   rounded?: boolean;
   /** One of these two makes an append fail if events were added since. */
@@ -87,7 +88,7 @@ export async function load<S, E extends EventShape>(
   const pages = pinnedPages(get, first);
   const { state, last, own, after } = await fold(decider, events, pages, !query, ownId);
   const partial = first.partial ?? false; // only a stream's page says it
-  const loaded = { state, position: last?.position ?? 0, partial };
+  const loaded = { state, position: last?.position ?? 0, time: last?.time, partial };
   if (own) return { ...loaded, own };
   if (query || stream === undefined) {
     return { ...loaded, condition: { ...condition, after, history: first.history } };

@@ -100,6 +100,8 @@ export interface Head {
   position: Position;
   open: boolean;
   history: string;
+  /** The time of the event at `position`. */
+  checkpointTime?: Date;
 }
 
 interface Page {
@@ -117,9 +119,9 @@ export interface EventPage extends Page, Resumable {
   partial?: boolean;
 }
 
-export function head(transport: Transport, options: AsOf): Promise<Head> {
+export async function head(transport: Transport, options: AsOf): Promise<Head> {
   refuseRevision(options.at, undefined);
-  return transport.send({ path: "head", params: asOfParams(options) }, options);
+  return decode(await transport.send({ path: "head", params: asOfParams(options) }, options));
 }
 
 /** Outside a stream the API would take a bare number as a position. */
@@ -153,13 +155,14 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   const from = formatPoint(options.from, backwards ? "upper" : "lower");
   const params: Wire = selectionParams(options);
   Object.assign(params, asOfParams(options), { id, correlation, causation, backwards, from });
+  const points = [options.from];
   let left = options.limit ?? Number.POSITIVE_INFINITY;
   if (!(left >= 0 && pageSize >= 1)) {
     throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; pass positive numbers`);
   }
   for (let pinned = false; left > 0;) {
     params.limit = Math.min(left, pageSize);
-    const page = await transport.send<EventPage>({ path: "events", params }, options);
+    const page = await transport.send<EventPage>({ path: "events", params, points }, options);
     // Most reads fit one page and need one request. The others continue at a fixed position.
     if (!pinned && page.more && page.events.length < left) {
       Object.assign(params, await pin(transport, options, page.head));

@@ -48,6 +48,7 @@ export async function redeliver(transport: Transport, group: string, options: Re
     method: "POST",
     path: `groups/${segment(group)}/redeliver`,
     body: { ...snakeCase(rest), from: formatPoint(from, "lower"), to: formatPoint(to, "upper") },
+    points: [from, to],
     unrepeatable: !rest.dryRun,
     patienceMs: timeout,
   };

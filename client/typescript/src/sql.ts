@@ -33,6 +33,8 @@ interface About {
   types: (string | null)[];
   /** At which all tables were read. */
   position: Position;
+  /** The time of the event at `position`. */
+  checkpointTime?: Date;
   /** A view lacks `failed` rows, the beginning of `partial` rows, and `keyless` events. */
   views: Record<string, { version: number; failed: number; partial?: number; keyless?: number }>;
   /** The client's `onWarning` is told of these too. */
@@ -44,7 +46,8 @@ interface About {
 /** An array of rows that also describes the answer. */
 export type Rows<R = Row> = R[] & About;
 
-type Answer = Omit<About, "warnings" | "elapsedMs"> & {
+type Answer = Omit<About, "warnings" | "elapsedMs" | "checkpointTime"> & {
+  checkpoint_time?: string;
   rows: unknown[][];
   warnings?: FirnWarning[];
   elapsed_ms?: number | Decimal;
@@ -76,7 +79,7 @@ function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<u
     wait_for: positionOf(waitFor),
     fail_on_warning: options.failOnWarning,
   };
-  return { method: "POST", path, body, patienceMs: queryPatienceMs };
+  return { method: "POST", path, body, points: [at, waitFor], patienceMs: queryPatienceMs };
 }
 
 export async function sql<R>(
@@ -182,7 +185,8 @@ function rowsOf<R>(answer: Answer, shape: Shape<R> | undefined): Rows<R> {
   });
   const objects = shape ? shaped(plain, columns, shape) : plain;
   const elapsedMs = answer.elapsed_ms === undefined ? undefined : Number(answer.elapsed_ms);
-  const described: About = { columns, types, position, views, warnings, elapsedMs };
+  const checkpointTime = answer.checkpoint_time ? exactDate(answer.checkpoint_time) : undefined;
+  const described: About = { columns, types, position, checkpointTime, views, warnings, elapsedMs };
   // Not enumerable, so that the rows print and compare as a plain array.
   for (const name of Object.keys(described) as (keyof About)[]) {
     Object.defineProperty(objects, name, { value: described[name] });

@@ -1,3 +1,4 @@
+import { checkpointHeader, checkpointsOf } from "./checkpoints.js";
 import {
   clusterParam,
   expectedId,
@@ -29,7 +30,7 @@ import { notShared, SharedAppends } from "./shared-appends.js";
 import { backOff, waitAtMost } from "./time.js";
 import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
 import { type Turn, Turns } from "./turns.js";
-import type { CallOptions } from "./types.js";
+import type { AsOf, CallOptions } from "./types.js";
 import { OldNode } from "./version.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
@@ -63,6 +64,8 @@ export interface Call {
   /** Set for a change: the ids with which it can be repeated. */
   ids?: string[];
   idempotencyKey?: string;
+  /** The points that the request names, besides `at` and `waitFor` of the options. */
+  points?: unknown[];
   /** A change that must not be repeated after an unknown outcome. */
   unrepeatable?: boolean;
   /** How long the node may hold the request if it has nothing to answer yet. */
@@ -103,6 +106,7 @@ interface Extras {
   body?: string | undefined;
   token?: Token | undefined;
   turn?: Turn | undefined;
+  checkpoints?: string | undefined;
 }
 
 /** Sends requests, and repeats them on other nodes while that is safe and there is time. */
@@ -214,13 +218,14 @@ export class Transport {
     return this.send({ method: "POST", ids: [], idempotencyKey: newId(), ...call }, options);
   }
 
-  async send<T>(call: Call, options: CallOptions): Promise<T> {
+  async send<T>(call: Call, options: AsOf): Promise<T> {
     const { signal, timeout = this.timeout } = options;
     const endless = call.long && options.timeout === undefined;
     if (!(timeout > 0))
       throw new InvalidError(`the timeout is ${timeout}; pass a positive number of milliseconds`);
     signal?.throwIfAborted();
     const body = call.body === undefined ? undefined : stringifyJson(call.body);
+    const checkpoints = checkpointsOf(options.at, options.waitFor, ...(call.points ?? []));
     let deadline = performance.now() + timeout + (call.waitMs ?? 0);
     const failures = new Map<string, string>();
     let old: Map<string, OldNode> | undefined; // the addresses that are too old
@@ -282,7 +287,8 @@ export class Transport {
         if (token?.onTrial && (call.waitMs || call.long)) {
           await this.#tryOut(address, limit, signal, token);
         }
-        const answer = await this.attempt<T>(address, call, limit, signal, { body, token, turn });
+        const extras = { body, token, turn, checkpoints };
+        const answer = await this.attempt<T>(address, call, limit, signal, extras);
         if (answer === notShared) {
           tries--;
           continue;
@@ -388,7 +394,7 @@ export class Transport {
     call: Call,
     limit: number,
     signal?: AbortSignal,
-    { body, token = this.token, turn }: Extras = {},
+    { body, token = this.token, turn, checkpoints }: Extras = {},
   ): Promise<T> {
     const { store } = this.nodes;
     const clusterId = store.cluster;
@@ -406,6 +412,7 @@ export class Transport {
     const headers = this.#headers(token?.text ?? this.#fixedToken, store);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
+    if (checkpoints) headers[checkpointHeader] = checkpoints;
     const request = { address, target: `/v1/${path}?${query}`, method, headers, body, streaming };
 
     const http = this.#http;

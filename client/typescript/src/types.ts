@@ -169,6 +169,8 @@ export interface Appended {
   /** Of the last event. If nothing was appended, a position at which that was decided. */
   position: Position;
   time?: Date;
+  /** If nothing was appended, the time of the event at `position`. */
+  checkpointTime?: Date;
   /** An earlier attempt stored the events, and this is its result. */
   repeated: boolean;
   /** Some events of that attempt can no longer be read. */

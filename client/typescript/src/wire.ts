@@ -9,6 +9,8 @@ export type Wire = Record<string, unknown>;
 const usersOwn = new Set(["data", "metadata", "state"]);
 const times = new Set([
   "time",
+  "checkpoint_time",
+  "as_of_time",
   "occurred",
   "due",
   "last_due",

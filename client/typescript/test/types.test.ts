@@ -46,6 +46,7 @@ test("appends and decisions", async () => {
     ],
     position: "number",
     "time?": "date",
+    "checkpointTime?": "date",
     repeated: "boolean",
     "hidden?": "boolean",
     schedules: [
@@ -175,7 +176,12 @@ test("streams, their changes and states, and the head", async () => {
     partial: "boolean",
     "rounded?": "boolean",
   });
-  assertShape([await firn.head()], { position: "number", open: "boolean", history: "string" });
+  assertShape([await firn.head()], {
+    position: "number",
+    open: "boolean",
+    history: "string",
+    "checkpointTime?": "date",
+  });
 });
 
 test("schedules", async () => {

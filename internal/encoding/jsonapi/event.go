@@ -172,6 +172,8 @@ type StoredCommand struct {
 	HasInput      bool          `json:"has_input"`                // It was stored with an input
 	Plain         bool          `json:"plain"`                    // A plain append has the id. It is this command only if it has the same events
 	LastUnchecked string        `json:"last_unchecked,omitempty"` // As in the result of its append
+
+	CheckpointTime time.Time `json:"checkpoint_time,omitzero"` // The time of the event at `position`
 }
 
 // FollowPage answers GET /v1/follow.
@@ -202,4 +204,13 @@ type Head struct {
 	Position firn.Position `json:"position"`
 	Open     bool          `json:"open"` // Events with a timestamp up to the requested time could still be appended
 	History  firn.ID       `json:"history"`
+
+	CheckpointTime time.Time `json:"checkpoint_time,omitzero"` // The time of the event at `position`
+}
+
+// AppendResult answers POST /v1/append.
+type AppendResult struct {
+	firn.Appended
+
+	CheckpointTime time.Time `json:"checkpoint_time,omitzero"` // If there is no `time`: that of the event at `position`
 }

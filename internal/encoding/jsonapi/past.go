@@ -15,11 +15,12 @@ type State struct {
 	Revision *firn.Revision  `json:"revision,omitzero"` // The revision of the last event in the state. Omitted before the first event
 	Position firn.Position   `json:"position,omitzero"`
 	Time     time.Time       `json:"time,omitzero"`
-	AsOf     firn.Position   `json:"as_of"`              // The position that `at` resolved to
-	Open     bool            `json:"open"`               // Events with a timestamp up to the requested time could still be appended
-	Partial  bool            `json:"partial"`            // The stream's first events are hidden, and are not in the state
-	Rounded  bool            `json:"rounded,omitzero"`   // A rule or an upcaster has lost digits on the way to this state. Omitted if false
-	Warnings []string        `json:"warnings,omitempty"` // With `occurred`: why the state may differ from what was true at that time
+	AsOf     firn.Position   `json:"as_of"`               // The position that `at` resolved to
+	AsOfTime time.Time       `json:"as_of_time,omitzero"` // The time of the event at `as_of`. Only from GET /v1/state
+	Open     bool            `json:"open"`                // Events with a timestamp up to the requested time could still be appended
+	Partial  bool            `json:"partial"`             // The stream's first events are hidden, and are not in the state
+	Rounded  bool            `json:"rounded,omitzero"`    // A rule or an upcaster has lost digits on the way to this state. Omitted if false
+	Warnings []string        `json:"warnings,omitempty"`  // With `occurred`: why the state may differ from what was true at that time
 }
 
 // PatchOperation is an operation of a JSON Patch (RFC 6902), with the value before it.

@@ -45,6 +45,8 @@ type SQLResult struct {
 	Warnings    []firn.SQLWarning `json:"warnings,omitzero"` // Omitted if there are none
 	// How long the query took on the node, including waiting. Omitted in the results of a watch
 	ElapsedMS float64 `json:"elapsed_ms,omitzero"`
+	// The time of the event at `position`
+	CheckpointTime time.Time `json:"checkpoint_time,omitzero"`
 }
 
 // ViewUsed is a view from which a query was answered.
@@ -86,6 +88,15 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 		dst = strconv.AppendFloat(append(dst, `,"elapsed_ms":`...), Milliseconds(r.Elapsed), 'f', -1, 64)
 	}
 	return append(dst, '}')
+}
+
+// AppendTimedSQLResult is [AppendSQLResult] with the time of the event at the answer's position, unless it is zero.
+func AppendTimedSQLResult(dst []byte, r *firn.SQLResult, at time.Time) []byte {
+	dst = AppendSQLResult(dst, r)
+	if at.IsZero() {
+		return dst
+	}
+	return fmt.Appendf(dst[:len(dst)-1], `,"checkpoint_time":%q}`, at.UTC().Format(time.RFC3339Nano))
 }
 
 // Milliseconds rounds a duration up to whole microseconds.

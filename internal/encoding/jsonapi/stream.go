@@ -64,6 +64,8 @@ type Limits struct {
 // Changed answers a change that is recorded as an event.
 type Changed struct {
 	Position firn.Position `json:"position"` // The position of the event that records the change
+
+	CheckpointTime time.Time `json:"checkpoint_time,omitzero"` // The time of that event. Only for a change to a stream
 }
 
 // StreamOf describes a stream, without what lists leave out.

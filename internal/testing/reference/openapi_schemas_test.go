@@ -32,7 +32,7 @@ var fixedSchemas = map[string]string{
 var schemaNames = map[string]string{
 	"deploy.Report": "Plan", "deploy.ReportedChange": "PlanChange", "dryrun.Finding": "PlanFinding",
 	"dryrun.RollForward": "", "jsonapi.NameCount": "", "jsonapi.StoredCommand": "",
-	"firn.Appended": "AppendResult", "firn.ClockStatus": "Clock", "firn.ConditionError": "FailedCondition", "firn.ConstraintError": "FailedConstraint",
+	"firn.ClockStatus": "Clock", "firn.ConditionError": "FailedCondition", "firn.ConstraintError": "FailedConstraint",
 	"wire.ArchiveStatus": "Archive", "wire.BucketStatus": "Bucket", "wire.NodeStatus": "Node", "wire.TaskStatus": "Task",
 }
 

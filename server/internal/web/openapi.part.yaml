@@ -17,6 +17,9 @@ info:
     Any request can name the cluster that it is meant for, in the `cluster-id` query parameter or the `Firn-Cluster-Id` header. A node of
     another cluster returns 421 and does nothing. Responses to authenticated callers have the node's cluster id in `Firn-Cluster-Id`.
     The `Firn-History-Id` header names the history in the same way, so that a retry cannot reach a restored cluster.
+
+    `Firn-Checkpoint` lists the results that a request's positions come from, each as a position and its time, such as
+    `17 2026-03-01T12:00:00.000000Z`. If the store has lost one, the request fails with `other-history`.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0

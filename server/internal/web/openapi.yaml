@@ -16,6 +16,9 @@ info:
     Any request can name the cluster that it is meant for, in the `cluster-id` query parameter or the `Firn-Cluster-Id` header. A node of
     another cluster returns 421 and does nothing. Responses to authenticated callers have the node's cluster id in `Firn-Cluster-Id`.
     The `Firn-History-Id` header names the history in the same way, so that a retry cannot reach a restored cluster.
+
+    `Firn-Checkpoint` lists the results that a request's positions come from, each as a position and its time, such as
+    `17 2026-03-01T12:00:00.000000Z`. If the store has lost one, the request fails with `other-history`.
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -1736,6 +1739,7 @@ components:
         hidden: {type: boolean, description: 'Some events of that attempt can no longer be read: they were truncated or deleted, or have expired'}
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: 'One result for each schedule change, in the order given'}
         last_unchecked: {type: string, description: A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`}
+        checkpoint_time: {type: string, format: date-time, description: 'If there is no `time`: that of the event at `position`'}
     Archive:
       type: object
       required: [state, layers, through, bytes, local_layers, local_bytes, cached_bytes, cache_bytes_max, retired, copying]
@@ -1831,6 +1835,7 @@ components:
       required: [position]
       properties:
         position: {type: integer, description: The position of the event that records the change}
+        checkpoint_time: {type: string, format: date-time, description: The time of that event. Only for a change to a stream}
     CheckFailure:
       type: object
       required: [stream, revision, position, type, reason]
@@ -2085,6 +2090,7 @@ components:
             has_input: {type: boolean, description: It was stored with an input}
             plain: {type: boolean, description: A plain append has the id. It is this command only if it has the same events}
             last_unchecked: {type: string, description: As in the result of its append}
+            checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
           description: 'With `target`: present if that command is stored and visible'
     EventStatus:
       type: object
@@ -2249,6 +2255,7 @@ components:
         position: {type: integer}
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         history: {type: string, format: uuid}
+        checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
     Idle:
       type: object
       required: [parked, retrying]
@@ -2538,6 +2545,7 @@ components:
         static_types: {type: array, items: {type: [string, 'null']}, description: 'Each column''s type if it can be inferred from the statement alone, or null. Omitted if all are null'}
         warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Omitted if there are none}
         elapsed_ms: {type: number, description: 'How long the query took on the node, including waiting. Omitted in the results of a watch'}
+        checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
     SQLWarning:
       type: object
       description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
@@ -2667,6 +2675,7 @@ components:
         position: {type: integer}
         time: {type: string, format: date-time}
         as_of: {type: integer, description: The position that `at` resolved to}
+        as_of_time: {type: string, format: date-time, description: The time of the event at `as_of`. Only from GET /v1/state}
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         partial: {type: boolean, description: 'The stream''s first events are hidden, and are not in the state'}
         rounded: {type: boolean, description: A rule or an upcaster has lost digits on the way to this state. Omitted if false}

@@ -128,6 +128,7 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 			a.meter = d.guard.Meter(r.Context())
 			defer a.meter.Release()
 			a.meter.AddRequests(1)
+			err = d.checkResults(r)
 		}
 		if err == nil {
 			err = to.handle(d, a, r)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/web/query"
 	"github.com/firndb/firn/server/internal/web/rest"
 	"github.com/firndb/firn/server/wire"
@@ -67,7 +68,7 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 	out := newMessages(a, d.o.StallTimeout, min(d.o.Heartbeat, watchHeartbeat))
 	defer out.stop()
 	out.resumed = c.Request.Header.Get("Last-Event-ID") != ""
-	for message, err := range d.guard.WatchSQL(ctx, q, sqlMessage{}) {
+	for message, err := range d.guard.WatchSQL(ctx, q, sqlMessage{d.guard}) {
 		if err != nil {
 			return out.failed(inTime(cause(ctx, err), timeout))
 		}
@@ -85,16 +86,20 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 }
 
 // sqlMessage writes an answer as a server-sent event.
-type sqlMessage struct{}
+type sqlMessage struct{ guard service.Guard }
 
 // Encode gives the message an id only so that EventSource says when it reconnects. Each answer is
 // complete, so there is nothing to resume.
-func (sqlMessage) Encode(result *firn.SQLResult) ([]byte, error) {
+func (m sqlMessage) Encode(result *firn.SQLResult) ([]byte, error) {
+	at, err := m.guard.CheckpointTime(result.Position)
+	if err != nil {
+		return nil, err
+	}
 	var message []byte
 	if result.Position != 0 {
 		message = append(appendMessageID([]byte("id: "), result.Position, firn.ID{}), '\n')
 	}
-	return append(jsonapi.AppendSQLResult(append(message, "data: "...), result), '\n', '\n'), nil
+	return append(jsonapi.AppendTimedSQLResult(append(message, "data: "...), result, at), '\n', '\n'), nil
 }
 
 // relay sends a complete message in parts, so that no watch has a copy of its own. The client gets

@@ -11,8 +11,8 @@ from ._effects import Operation
 from ._ids import command_uuid, derive_id, parse_node_uuid
 from ._json import Json
 from ._origin import current_origin
-from ._parts import NewEvent, Part, encode
-from ._points import Position, Revision
+from ._parts import NewEvent, Part, condition_points, encode
+from ._points import Position, Recorded, Revision, timed_position
 from ._repeat import earlier_forms
 from ._session import Call, Session
 from ._warnings import FirnWarning, warn
@@ -28,7 +28,7 @@ class Written:
 
 
 @dataclass(frozen=True)
-class Appended:
+class Appended(Recorded):
     """The result of an append. With `repeated`, an earlier call stored the events."""
 
     position: Position
@@ -54,6 +54,7 @@ def append(session: Session, *parts: Part, command_id: str | UUID | None = None)
 def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: Json) -> Operation[Appended]:
     """`mark` is what a node compares to tell a retry from another command. It may be empty."""
     body = encode(parts, command, current_origin())
+    session.rely_on(*condition_points(parts))
     yield from warn_of_types(session, body)
     try:
         return (yield from _send(session, body, command, mark))
@@ -93,7 +94,7 @@ def _send(session: Session, body: Json, command: UUID, mark: Json) -> Operation[
     for key, reason in doomed.items():
         warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(
-        Position(answer["position"]),
+        timed_position(answer["position"], answer.get("checkpoint_time")),
         datetime.fromisoformat(answer["time"]) if "time" in answer else None,
         answer["repeated"],
         {

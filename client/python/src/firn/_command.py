@@ -17,7 +17,7 @@ from ._fingerprint import InputForms
 from ._ids import derive_id
 from ._json import Json, dumps, loads, present
 from ._parts import NewEvent, Part, encode
-from ._points import Position, format_point
+from ._points import Position, format_point, timed_position
 from ._session import Session
 from ._warnings import FirnWarning, warn
 
@@ -55,7 +55,7 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
     """Returns None unless the command is stored and visible. Raises IdReusedError for another one's id."""
     page = yield from _look_up(session, command)
     if stored := page.get("command"):
-        position = Position(stored["position"])
+        position = timed_position(stored["position"], stored.get("checkpoint_time"))
         events = yield from _events_from(session, command.id, position)
         if stored["plain"] and not (events and (yield from _returns_exactly(replay, events))):
             raise _reused_by_append(position, page)

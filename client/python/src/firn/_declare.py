@@ -151,6 +151,7 @@ def declare_group(
         body = (
             follows | settings | present(name=name, all=not follows or None, **{"from": format_point(start)})
         )
+        session.rely_on(start)
         try:
             yield from session.call(Call("POST", "groups", body=body, key=str(uuid4()), changes=True))
             return

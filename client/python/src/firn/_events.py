@@ -12,7 +12,16 @@ from ._classes import Types, type_names
 from ._effects import Operation
 from ._ids import parse_node_uuid
 from ._json import Json, dumps, present
-from ._points import HasPosition, Point, Position, Revision, format_point, position_of
+from ._points import (
+    HasPosition,
+    Point,
+    Position,
+    Recorded,
+    Revision,
+    format_point,
+    position_of,
+    timed_position,
+)
 from ._recurrence import Occurrence, parse_occurrence
 from ._session import Session
 from .errors import ProgramError
@@ -21,7 +30,7 @@ from .errors import ProgramError
 
 
 @dataclass(frozen=True)
-class Event[E = Any]:
+class Event[E = Any](Recorded):
     """A stored event. `data` is an instance of its class, parsed JSON, or bytes of another content type."""
 
     stream: str
@@ -150,8 +159,9 @@ def head(
     wait_for: Position | HasPosition | None = None,
 ) -> Operation[Position]:
     """Returns the last position of the store, now or at a moment."""
+    session.rely_on(at, wait_for)
     answer = yield from session.get("head", at=format_point(at), **freshness(local, wait_for))
-    return Position(answer["position"])
+    return timed_position(answer["position"], answer.get("checkpoint_time"))
 
 
 def fix_position(session: Session, params: Json) -> Operation[Position | None]:

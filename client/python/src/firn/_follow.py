@@ -10,7 +10,7 @@ from uuid import UUID
 from ._effects import Emit, Iteration, StopOn
 from ._events import Event, Query, after_page, fault_of, parse_event, selection
 from ._json import Json, format_time
-from ._points import Point, Position, Revision, format_point
+from ._points import Point, Position, Recorded, Revision, format_point
 from ._session import Call, Session, log
 from ._stop import Stop
 from ._typed import UNTYPED, EventClasses
@@ -19,7 +19,7 @@ _WAIT_SECONDS = 5  # also bounds how long a hanging node goes unnoticed
 
 
 @dataclass(frozen=True)
-class StreamChange:
+class StreamChange(Recorded):
     """`change` is delete, tombstone, truncate, limits or metadata."""
 
     stream: str
@@ -29,7 +29,7 @@ class StreamChange:
 
 
 @dataclass(frozen=True)
-class Erased:
+class Erased(Recorded):
     """Events of a stream were erased, so copies of them must go. Without a subject, all were."""
 
     stream: str
@@ -88,6 +88,8 @@ def follow[E = Any](
         if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})", checkpoint)):
             raise ValueError(f"{checkpoint!r} is not a valid checkpoint; pass the token of a Checkpoint")
         params |= {"from": f"@{int(saved[1]) + 1}", "history": saved[2]}
+    else:
+        session.rely_on(start)
     if checkpoint_time is not None:
         if checkpoint is None:
             raise ValueError(

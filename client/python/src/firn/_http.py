@@ -37,6 +37,7 @@ class Request:
     stream: bool = False  # the body of a successful response is read piece by piece
     history: str | None = None  # the only one that may answer
     content_type: str = "application/json"
+    checkpoints: str | None = None  # of the results that the request relies on
 
     def target(self) -> str:
         query = self.query + _common_query(self.node_seconds, self.cluster)
@@ -50,6 +51,8 @@ class Request:
             headers.append(("Idempotency-Key", self.key))
         if self.history is not None:
             headers.append(("Firn-History-Id", self.history))
+        if self.checkpoints is not None:
+            headers.append(("Firn-Checkpoint", self.checkpoints))
         return headers
 
 

@@ -1,7 +1,7 @@
 """The parts of an atomic append: events, conditions, and changes of schedules."""
 
 from base64 import b64encode
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any
@@ -216,3 +216,12 @@ def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID
     id = schedule_id(command, action, change.key)
     encoded |= present(correlation_id=origin.correlation_id, causation_id=origin.causation_id)
     return encoded | present(id=id, require_pending=change.require_pending or None)
+
+
+def condition_points(parts: Sequence[object]) -> Iterator[object]:
+    """Yields the `after` of each condition that has no history to reveal a restore."""
+    for part in parts:
+        if isinstance(part, Unless) and part.history is None:
+            yield part.after
+        elif isinstance(part, SetSchedule):
+            yield from condition_points(part.parts)

@@ -9,6 +9,8 @@ from ._json import format_time
 class Position(int):
     """A place in the whole store, from 1."""
 
+    _time: datetime | None = None  # of the event there, if a node has given it with the position
+
 
 class Revision(int):
     """A place in one stream, from 0."""
@@ -19,6 +21,10 @@ class HasPosition(Protocol):
 
     @property
     def position(self) -> Position: ...
+
+
+class Recorded:
+    """A base of the results whose `time` is that of the store's event at their `position`."""
 
 
 Point = Position | HasPosition | datetime | str
@@ -35,6 +41,21 @@ def position_of(point: Position | HasPosition | None) -> Position | None:
     if not hasattr(point, "position"):
         raise TypeError(f"{point!r} is not a position; pass an event, a result or a firn.Position")
     return point.position
+
+
+def timed_position(position: int, time: str | None) -> Position:
+    """Returns the position of a result that has no time of its own."""
+    timed = Position(position)
+    if time is not None:
+        timed._time = datetime.fromisoformat(time)
+    return timed
+
+
+def checkpoint_of(point: object) -> str | None:
+    """Returns the position and the time by which a node tells whether it has lost a result."""
+    position = getattr(point, "position", point)
+    time = (isinstance(point, Recorded) and vars(point)["time"]) or getattr(position, "_time", None)
+    return f"{position} {format_time(time)}" if time and position else None
 
 
 def format_point(point: Point | Revision | None, stream: str | None = None) -> str | None:

@@ -43,6 +43,7 @@ def read[E = Any](
     params |= {"from": format_point(start, stream), "at": format_point(at, stream)}
     params |= present(correlation=correlation_id, backwards=backwards or None, raw=raw or None)
     params["limit"] = min(page_size, limit or page_size)
+    session.rely_on(start, at, wait_for)
     page = yield from session.get("events", **params)
     if page["more"] and len(page["events"]) != limit:
         page = yield from _continued(session, params, page)

@@ -59,6 +59,7 @@ def redeliver(
         through=position_of(through),
         dry_run=dry_run or None,
     )
+    session.rely_on(start, to, through)
     path = f"groups/{segment(group)}/redeliver"
     call = Call("POST", path, body=body, changes=not dry_run, idempotent=dry_run, patience=session.timeout)
     answer = yield from session.call(call)

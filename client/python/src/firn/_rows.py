@@ -10,7 +10,7 @@ from ._answers import readable
 from ._decode import alternatives, decoder_of_class, fields_of
 from ._json import Json
 from ._misfit import Misfit
-from ._points import Position
+from ._points import timed_position
 from ._typed import UNTYPED
 from ._warnings import FirnWarning
 from .errors import DecodeError
@@ -34,7 +34,7 @@ class Rows[R = dict[str, Any]](list[R]):
 
     def __init__(self, answer: Json, into: Any = UNTYPED) -> None:
         self.columns: list[str] = answer["columns"]
-        self.position = Position(answer["position"])
+        self.position = timed_position(answer["position"], answer.get("checkpoint_time"))
         self.failed = self.partial = self.keyless = 0
         for view in answer["views"].values():
             self.failed += view["failed"]

@@ -21,6 +21,7 @@ from ._effects import EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
 from ._failures import final_error, from_proxy, from_transport, out_of_time
 from ._http import Request, Response, Store, encode_query
 from ._json import Json, dumps, present
+from ._points import checkpoint_of
 from ._shared_appends import SharingRefused, send_append
 from ._survey import SURVEY_SECONDS, Surveys
 from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
@@ -35,6 +36,7 @@ _ANY_STORE = Store()
 _UNCHECKED = ("", _ANY_STORE, 0.0)
 _QUERY_ROUTES = ("events", "follow", "streams")  # they take their parameters in a body too
 _URL_LONG = 4000  # proxies often refuse 8 KiB, with the headers
+_CHECKPOINTS_MAX = 64  # likewise; a restore loses the highest positions first
 _ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
 # A node gives these only after it has looked for an earlier attempt. Other refusals say nothing about one.
@@ -129,6 +131,7 @@ class Session:
         self._cluster = Cluster(self._given, cluster_id)
         self._surveys = Surveys(self._given, self._cluster)
         self._began_in = _ANY_STORE  # see for_operation
+        self._checkpoints: tuple[str, ...] = ()  # see rely_on
         self._streams_from = ""  # the node that the operation's stream comes from
 
     def for_operation(self) -> Session:
@@ -139,6 +142,12 @@ class Session:
         other = object.__new__(Session)  # copy() takes five times as long
         other.__dict__ = self.__dict__.copy()
         return other
+
+    def rely_on(self, *points: object) -> None:
+        """Makes the operation fail with OtherHistoryError if a point is a result that the store has lost."""
+        if found := set(filter(None, map(checkpoint_of, points))):
+            found.update(self._checkpoints)
+            self._checkpoints = tuple(sorted(found, key=lambda text: -int(text.split()[0])))
 
     def _sign_in(self, token: str | TokenFunction | None) -> None:
         self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
@@ -323,7 +332,9 @@ class Session:
         store: Store = _ANY_STORE,
     ) -> Operation[Any]:
         request = _request(url, call, token, body, limit, store)
-        if call.path == "append":
+        if self._checkpoints and call.path not in ("cluster", "whoami"):
+            request.checkpoints = ", ".join(self._checkpoints[:_CHECKPOINTS_MAX])
+        if call.path == "append" and not request.checkpoints:  # a shared request has one header for all
             response = yield from send_append(request)
         elif len(request.query) > _URL_LONG and call.path in _QUERY_ROUTES:
             in_body = dumps(present(**(call.params or {}))).encode()

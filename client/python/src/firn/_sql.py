@@ -99,6 +99,7 @@ def rows[R = dict[str, Any]](
         strict=strict or None,
         fail_on_warning=fail_on_warning or None,
     )
+    session.rely_on(at, wait_for)
     answer = yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))
     result: Rows[R] = Rows(answer, statement.into)
     for warning in result.warnings:

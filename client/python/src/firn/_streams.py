@@ -12,7 +12,16 @@ from ._events import Query, fix_position, freshness, selection
 from ._fold import Fold
 from ._json import Json, format_duration, present
 from ._misfit import Misfit
-from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
+from ._points import (
+    Expect,
+    HasPosition,
+    Point,
+    Position,
+    Revision,
+    checked_expect,
+    format_point,
+    timed_position,
+)
 from ._session import Call, Session
 from ._typed import UNTYPED
 from .errors import DecodeError, DeletedError, NotFoundError
@@ -81,6 +90,7 @@ def state[S = Any](
         into = fold.into if into is UNTYPED else into
         fold = fold.name
     params = freshness(local, wait_for) | {"stream": stream, "fold": fold}
+    session.rely_on(at, wait_for)
     try:
         answer = yield from session.get(
             "state", **params, at=format_point(at, stream), occurred=occurred or None
@@ -104,7 +114,8 @@ def parse_state(answer: Json, into: Any) -> State:
         error = DecodeError(f"{which} does not match its class: {misfit}", {"stream": stream})
         error.revision, error.field = revision, misfit.path
         raise error from misfit.__cause__
-    return State(folded, revision, Position(answer["as_of"]), answer["partial"], answer.get("rounded", False))
+    position = timed_position(answer["as_of"], answer.get("as_of_time"))
+    return State(folded, revision, position, answer["partial"], answer.get("rounded", False))
 
 
 def streams(
@@ -119,6 +130,7 @@ def streams(
     """Iterates over streams by name, all as of one position."""
     params = selection(None, category, None, query)
     params |= present(prefix=prefix, at=format_point(at), limit=page_size)
+    session.rely_on(at)
     page = yield from session.get("streams", **params)
     # The first page would lack a stream that was created before the position is known.
     if page["more"] and (yield from fix_position(session, params)) is not None:
@@ -183,4 +195,4 @@ def set_limits(
 
 def _change(session: Session, method: str, path: str, **body: object) -> Operation[Position]:
     answer = yield from session.call(Call(method, path, body=present(**body), key=str(uuid4()), changes=True))
-    return Position(answer["position"])
+    return timed_position(answer["position"], answer.get("checkpoint_time"))

@@ -195,6 +195,7 @@ def wait_for_group(
     session: Session, group: str, position: Position | HasPosition | None = None, *, timeout: float = 60
 ) -> Operation[int]:
     """Waits until a group has passed a position, by default the head. Returns how many events are parked."""
+    session.rely_on(position)
     params = {"position": position_of(position) if position is not None else (yield from head(session))}
     call = Call("GET", f"groups/{segment(group)}/wait", params, timeout=timeout, blocks=True)
     answer = yield from session.call(call)

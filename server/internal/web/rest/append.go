@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -30,7 +31,7 @@ const appendPattern = "POST /v1/append"
 //   - Idempotency-Key
 //
 // OpenAPI: {body: AppendRequest}
-func appendEvents(ctx context.Context, c *Call) (*firn.Appended, error) {
+func appendEvents(ctx context.Context, c *Call) (*jsonapi.AppendResult, error) {
 	all, err := c.parseAppend()
 	if err != nil {
 		return nil, err
@@ -42,7 +43,11 @@ func appendEvents(ctx context.Context, c *Call) (*firn.Appended, error) {
 			c.Request.Header.Get("Idempotency-Key"), e.Stream)
 		return nil, &reused
 	}
-	return &done, err
+	result := jsonapi.AppendResult{Appended: done}
+	if err == nil && done.Time.IsZero() {
+		result.CheckpointTime, _ = c.Guard.CheckpointTime(done.Position) // the append stands, even if the node is stopping
+	}
+	return &result, err
 }
 
 // store makes an append, with keyed if the request has an Idempotency-Key.

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // sharedAppendsMax is how many appends may share a request.
@@ -21,7 +22,7 @@ const sharedAppendsMax = 1024
 //
 // OpenAPI: {requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}},
 // response: {description: "Lines of the type application/x-ndjson, each an `AppendOutcome`"}}
-func appendIndependently(ctx context.Context, line *Call) (*firn.Appended, error) {
+func appendIndependently(ctx context.Context, line *Call) (*jsonapi.AppendResult, error) {
 	return appendEvents(ctx, line)
 }
 

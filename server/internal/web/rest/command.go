@@ -47,11 +47,15 @@ func (c *Call) findCommand(ctx context.Context, id firn.ID) (*jsonapi.StoredComm
 		return nil, c.Err
 	}
 	found, err := c.Guard.FindCommand(ctx, &command)
-	if found != nil && found.Target.IsZero() && !found.Hidden { // only the client can compare its events
-		return &jsonapi.StoredCommand{Position: found.Position, Plain: true}, nil
-	}
-	if found == nil || err != nil {
+	var stored jsonapi.StoredCommand
+	switch {
+	case found != nil && found.Target.IsZero() && !found.Hidden: // only the client can compare its events
+		stored = jsonapi.StoredCommand{Position: found.Position, Plain: true}
+	case found == nil || err != nil:
 		return nil, err
+	default:
+		stored = jsonapi.StoredCommand{Position: found.Position, HasInput: !found.Input.IsZero(), LastUnchecked: found.LastUnchecked}
 	}
-	return &jsonapi.StoredCommand{Position: found.Position, HasInput: !found.Input.IsZero(), LastUnchecked: found.LastUnchecked}, nil
+	stored.CheckpointTime, err = c.Guard.CheckpointTime(found.Position)
+	return &stored, err
 }

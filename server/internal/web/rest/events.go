@@ -147,5 +147,10 @@ func getHead(ctx context.Context, c *Call) (*jsonapi.Head, error) {
 		return nil, c.Err
 	}
 	position, open, err := c.Guard.Resolve(ctx, at, consistency)
-	return &jsonapi.Head{Position: position, Open: open, History: c.Guard.History()}, err
+	if err != nil {
+		return nil, err
+	}
+	head := jsonapi.Head{Position: position, Open: open, History: c.Guard.History()}
+	head.CheckpointTime, err = c.Guard.CheckpointTime(position)
+	return &head, err
 }

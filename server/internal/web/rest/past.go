@@ -49,7 +49,12 @@ func getState(ctx context.Context, c *Call) (*jsonapi.State, error) {
 		return nil, c.Err
 	}
 	state, err := c.Guard.State(ctx, q)
-	return new(stateOf(&state)), err
+	if err != nil {
+		return nil, err
+	}
+	answer := stateOf(&state)
+	answer.AsOfTime, err = c.Guard.CheckpointTime(state.Past)
+	return &answer, err
 }
 
 // List a stream's events, each with the change that it made to the state.

@@ -30,7 +30,11 @@ func querySQL(ctx context.Context, c *Call) (*jsonapi.SQLResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Out.Write(append(jsonapi.AppendSQLResult(c.Out.AvailableBuffer(), &result), '\n'))
+	at, err := c.Guard.CheckpointTime(result.Position)
+	if err != nil {
+		return nil, err
+	}
+	c.Out.Write(append(jsonapi.AppendTimedSQLResult(c.Out.AvailableBuffer(), &result, at), '\n'))
 	return nil, nil
 }
 

@@ -57,7 +57,11 @@ func getStream(ctx context.Context, c *Call) (*jsonapi.Stream, error) {
 }
 
 func (c *Call) change(ctx context.Context, stream string, expect jsonapi.Expectation, life firn.Life) (*jsonapi.Changed, error) {
-	return changed(c.Guard.Change(ctx, c.changeID(), stream, expect.Expectation, life))
+	done, err := changed(c.Guard.Change(ctx, c.changeID(), stream, expect.Expectation, life))
+	if err == nil {
+		done.CheckpointTime, _ = c.Guard.CheckpointTime(done.Position) // the change stands, even if the node is stopping
+	}
+	return done, err
 }
 
 // Delete a stream. It can still be read as of earlier points in time, and appended to again.

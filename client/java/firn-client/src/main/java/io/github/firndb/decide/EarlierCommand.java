@@ -127,7 +127,7 @@ final class EarlierCommand {
   }
 
   private Appended marked(Json stored, boolean hasState) {
-    Position position = new Position(stored.get("position").asLong());
+    Position position = Params.parsePosition(stored, "position", "checkpoint_time");
     List<Event<Payload>> events = eventsFrom(position);
     if (stored.get("plain").asBoolean() && !repeatsPlainAppend(events, hasState)) {
       throw reused(

@@ -60,8 +60,8 @@ final class GroupDeclaration {
               group.from, group.selection.find("stream").map(Json::asString).orElse(null)));
     }
     try {
-      session.call(
-          Call.post("groups").body(body.build()).key(UUID.randomUUID().toString()).changes());
+      Call create = Call.post("groups").body(body.build()).reliesOn(group.from);
+      session.call(create.key(UUID.randomUUID().toString()).changes());
       return true;
     } catch (AlreadyExistsException e) {
       return false;

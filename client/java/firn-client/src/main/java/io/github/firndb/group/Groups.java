@@ -130,14 +130,15 @@ public final class Groups {
    *     retry, because that could deliver them twice.
    */
   public Redelivered redeliver(String group, Redelivery events) {
-    Call call = redeliverCall(group, events.criteria).changes().notIdempotent();
-    return Redelivered.parse(session.forOperation().call(call));
+    Call call = redeliverCall(group, events.criteria).reliesOn(events.points);
+    return Redelivered.parse(session.forOperation().call(call.changes().notIdempotent()));
   }
 
   /** Counts the events that {@link #redeliver} would deliver again, and changes nothing. */
   public Redelivered redeliverDryRun(String group, Redelivery events) {
     Json body = events.criteria.toBuilder().put("dry_run", true).build();
-    return Redelivered.parse(session.forOperation().call(redeliverCall(group, body)));
+    Call call = redeliverCall(group, body).reliesOn(events.points);
+    return Redelivered.parse(session.forOperation().call(call));
   }
 
   static String path(String group) {
@@ -156,6 +157,7 @@ public final class Groups {
     Call call =
         Call.get(path(group) + "/wait")
             .param("position", position.value())
+            .reliesOn(position)
             .timeout(WorkOptions.requireNotNegative(timeout))
             .blocks();
     return operation.call(call).get("parked").asLong();

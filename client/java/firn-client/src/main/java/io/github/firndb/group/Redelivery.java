@@ -19,14 +19,16 @@ import java.util.stream.Stream;
  */
 public final class Redelivery {
   final Json criteria;
+  final List<Point> points;
 
-  private Redelivery(Json criteria) {
+  private Redelivery(Json criteria, List<Point> points) {
     this.criteria = criteria;
+    this.points = points;
   }
 
   /** Returns a selection that has no criteria yet. */
   public static Redelivery select() {
-    return new Redelivery(Json.object().build());
+    return new Redelivery(Json.object().build(), List.of());
   }
 
   /** Requires one of these event ids. */
@@ -66,12 +68,12 @@ public final class Redelivery {
 
   /** Sets the first position or time. */
   public Redelivery from(Point first) {
-    return with("from", Params.point(requireNonNull(first, "first")));
+    return with("from", Params.point(requireNonNull(first, "first")), first);
   }
 
   /** Sets the last position or time. */
   public Redelivery to(Point last) {
-    return with("to", Params.point(requireNonNull(last, "last")));
+    return with("to", Params.point(requireNonNull(last, "last")), last);
   }
 
   /** Requires a jq condition on the event's data. */
@@ -82,14 +84,15 @@ public final class Redelivery {
   /** Leaves out what was appended after a dry run, given its {@link Redelivered#through}. */
   public Redelivery through(Position position) {
     // A node would take 0 for no limit.
-    return with("through", Params.positive(position.value(), "position"));
+    return with("through", Params.positive(position.value(), "position"), position);
   }
 
-  private Redelivery with(String name, Object value) {
+  private Redelivery with(String name, Object value, Point... given) {
     if (criteria.has(name)) {
       throw new IllegalArgumentException(
           "the redelivery already has " + name + " " + criteria.get(name) + "; set it once");
     }
-    return new Redelivery(criteria.toBuilder().put(name, value).build());
+    List<Point> all = Stream.concat(points.stream(), Stream.of(given)).toList();
+    return new Redelivery(criteria.toBuilder().put(name, value).build(), all);
   }
 }

@@ -7,6 +7,8 @@ import io.github.firndb.Warning;
 import io.github.firndb.append.Appended;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.append.Part;
+import io.github.firndb.append.SetSchedule;
+import io.github.firndb.append.Unless;
 import io.github.firndb.error.IdReusedException;
 import io.github.firndb.error.InvalidException;
 import io.github.firndb.error.UnknownOutcomeException;
@@ -17,6 +19,8 @@ import io.github.firndb.schedule.ScheduleState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +53,11 @@ public final class Appender {
     session.shared(TypeChecks.class, TypeChecks::new).warnOfTypes(session, given);
     Json body = Origin.current().applyTo(given);
     try {
-      return send(session, body, command);
+      return send(session, body, command, parts);
     } catch (IdReusedException reused) {
       for (Json earlier : new EarlierAppend(session, parts, given).bodiesOtherThan(body)) {
         try {
-          return send(session, earlier, command);
+          return send(session, earlier, command, parts);
         } catch (IdReusedException | InvalidException notStored) {
           // Try the next form. A schema may refuse one that was never stored.
         }
@@ -82,10 +86,25 @@ public final class Appender {
     return parts.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  private static Appended send(Session session, Json body, CommandId command) {
+  /** Returns the positions of the conditions that have no history to reveal a restore. */
+  private static List<Position> conditionPoints(List<? extends Part> parts) {
+    var all = new TreeSet<Position>();
+    for (Part part : parts) {
+      if (part instanceof Unless unless && unless.history() == null) {
+        Optional.ofNullable(unless.position()).filter(at -> at.time() != null).ifPresent(all::add);
+      } else if (part instanceof SetSchedule schedule) {
+        all.addAll(conditionPoints(schedule.parts()));
+      }
+    }
+    // Proxies limit headers. A restore loses the highest positions first.
+    return all.reversed().stream().limit(64).toList();
+  }
+
+  private static Appended send(
+      Session session, Json body, CommandId command, List<? extends Part> parts) {
     Json answer;
     try {
-      answer = session.call(Call.append(body));
+      answer = session.call(Call.append(body).reliesOn(conditionPoints(parts)));
     } catch (UnknownOutcomeException unknown) {
       throw unknown.withCommand(
           command,
@@ -124,9 +143,12 @@ public final class Appender {
       schedules.put(key, Enums.parse(result.get("state"), ScheduleState.class));
       result.find("doomed").ifPresent(reason -> doomed.put(key, reason.asString()));
     }
+    boolean hasEvents = answer.has("time");
+    Position position =
+        Params.parsePosition(answer, "position", hasEvents ? "time" : "checkpoint_time");
     return new Appended(
-        new Position(answer.get("position").asLong()),
-        answer.find("time").map(Json::asInstant).orElse(null),
+        position,
+        hasEvents ? position.time() : null,
         answer.get("repeated").asBoolean(),
         streams,
         schedules,

@@ -7,6 +7,7 @@ import io.github.firndb.Revision;
 import io.github.firndb.error.ProgramException;
 import io.github.firndb.json.Json;
 import io.github.firndb.json.JsonException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,14 +17,15 @@ public final class Events {
 
   /** Returns an event that was requested with {@code base64=true}. */
   public static Event<Payload> parse(Json json) {
+    Instant time = json.get("time").asInstant();
     return new Event<>(
         json.get("stream").asString(),
         json.get("type").asString(),
         payload(json.get("data_base64")),
         new Revision(json.get("revision").asLong()),
-        new Position(json.get("position").asLong()),
+        new Position(json.get("position").asLong(), time),
         json.get("id").asUuid(),
-        json.get("time").asInstant(),
+        time,
         tagsOf(json),
         payload(json.get("metadata_base64")),
         json.get("schema").asLong(),

@@ -14,12 +14,13 @@ public final class Heads {
 
   /** Returns the head now, or at a point. */
   public static Head read(Session session, @Nullable Point at) {
-    return fetch(session, Call.get("head").param("at", at == null ? null : Params.point(at)));
+    Call call = Call.get("head").reliesOn(at);
+    return fetch(session, call.param("at", at == null ? null : Params.point(at)));
   }
 
   /** Returns the head of the node that answers, once it has the position, if one is given. */
   public static Head readLocal(Session session, @Nullable Position waitFor) {
-    Call call = Call.get("head");
+    Call call = Call.get("head").reliesOn(waitFor);
     return fetch(
         session,
         waitFor == null ? call.param("local", true) : call.param("wait-for", waitFor.value()));
@@ -27,6 +28,7 @@ public final class Heads {
 
   private static Head fetch(Session session, Call call) {
     Json answer = session.call(call);
-    return new Head(new Position(answer.get("position").asLong()), answer.get("history").asUuid());
+    Position position = Params.parsePosition(answer, "position", "checkpoint_time");
+    return new Head(position, answer.get("history").asUuid());
   }
 }

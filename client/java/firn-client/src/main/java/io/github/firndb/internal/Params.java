@@ -68,6 +68,12 @@ public final class Params {
     return point.toString();
   }
 
+  /** Reads a position of a response, with the time of its event if the node has sent that. */
+  public static Position parsePosition(Json answer, String field, String timeField) {
+    Instant time = answer.find(timeField).map(Json::asInstant).orElse(null);
+    return new Position(answer.get(field).asLong(), time);
+  }
+
   /** Rounds up the start of a forward read. A node would round down, and add earlier events. */
   public static String roundUp(String point) {
     return NANOSECOND_TIME.matcher(point).matches()

@@ -1,6 +1,5 @@
 package io.github.firndb.internal;
 
-import io.github.firndb.Position;
 import io.github.firndb.Revision;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.json.Json;
@@ -19,7 +18,7 @@ public final class States {
     return new State<>(
         state,
         revision,
-        new Position(answer.get("as_of").asLong()),
+        Params.parsePosition(answer, "as_of", "as_of_time"),
         answer.get("partial").asBoolean(),
         answer.find("rounded").map(Json::asBoolean).orElse(false));
   }

@@ -11,6 +11,7 @@ import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
 import io.github.firndb.json.Json;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,8 @@ public final class Follow<E> {
 
   /** Starts at this point, inclusive, unless there is a checkpoint. */
   public Follow<E> from(Point from) {
-    return with("from", Params.roundUp(Params.point(from, (String) params.get("stream"))));
+    return with("from", Params.roundUp(Params.point(from, (String) params.get("stream"))))
+        .with("from point", from);
   }
 
   /**
@@ -99,7 +101,11 @@ public final class Follow<E> {
    */
   public Subscription<E> open() {
     Session operation = session.forOperation();
-    Call call = Call.get("follow").params(params).param("base64", true).param("wait", "0s");
+    var used = new HashMap<>(params);
+    if (checkpoint != null) {
+      used.remove("from point");
+    }
+    Call call = Call.get("follow").params(used).param("base64", true).param("wait", "0s");
     Json firstPage = null;
     Instant time = null;
     if (checkpoint != null) {

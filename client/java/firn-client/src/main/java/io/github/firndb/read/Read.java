@@ -74,12 +74,12 @@ public final class Read<E> implements Iterable<Event<E>> {
 
   /** Starts at this point, inclusive. */
   public Read<E> from(Point from) {
-    return with("from", Params.point(from, (String) params.get("stream")));
+    return with("from", Params.point(from, (String) params.get("stream"))).with("from point", from);
   }
 
   /** Reads the store as it was at this point. */
   public Read<E> at(Point at) {
-    return with("at", Params.point(at, (String) params.get("stream")));
+    return with("at", Params.point(at, (String) params.get("stream"))).with("at point", at);
   }
 
   /** Names the history that {@link #from} belongs to. The read fails if a restore replaced it. */
@@ -117,7 +117,7 @@ public final class Read<E> implements Iterable<Event<E>> {
 
   /** Makes the node wait until it has this position. */
   public Read<E> waitFor(Position position) {
-    return with("wait-for", position.value());
+    return with("wait-for", position.value()).with("wait-for point", position);
   }
 
   /** Fetches up to this many events with each request, instead of 1,000. */

@@ -136,10 +136,10 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
 
   private void enqueue(Json page) {
     long next = Long.parseLong(page.get("next").asString().replace("@", ""));
-    Checkpoint checkpoint = new Checkpoint(new Position(next - 1), page.get("history").asUuid());
+    Instant time = page.find("checkpoint_time").map(Json::asInstant).orElse(null);
+    var checkpoint = new Checkpoint(new Position(next - 1, time), page.get("history").asUuid());
     Update.Progress<E> progress =
         new Update.Progress<>(checkpoint, page.get("caught_up").asBoolean());
-    Instant time = page.find("checkpoint_time").map(Json::asInstant).orElse(null);
     List<Json> events = page.get("events").asList();
     List<Json> changes = page.get("changes").asList();
 
@@ -170,8 +170,8 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
 
   private Update<E> changed(Json json) {
     String stream = json.get("stream").asString();
-    Position position = new Position(json.get("position").asLong());
     Instant time = json.get("time").asInstant();
+    Position position = new Position(json.get("position").asLong(), time);
     if (!json.get("change").asString().equals("erasure")) {
       return new Update.StreamChanged<>(
           stream, Enums.parse(json.get("change"), Update.Change.class), position, time);

@@ -2,6 +2,7 @@ package io.github.firndb.sql;
 
 import io.github.firndb.Position;
 import io.github.firndb.Warning;
+import io.github.firndb.internal.Params;
 import io.github.firndb.json.Json;
 import java.time.Duration;
 import java.util.AbstractList;
@@ -59,7 +60,7 @@ public final class Rows extends AbstractList<Row> {
 
   /** Returns the position at which all tables were read. */
   public Position position() {
-    return new Position(result.get("position").asLong());
+    return Params.parsePosition(result, "position", "checkpoint_time");
   }
 
   /** Returns the reasons why this result may be incomplete, or not what was meant. */

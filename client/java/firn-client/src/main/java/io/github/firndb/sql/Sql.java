@@ -23,8 +23,10 @@ public final class Sql {
 
   private final Session session;
   private final Json request;
+  private final Call call;
 
-  private Sql(Session session, Json request) {
+  private Sql(Session session, Json request, Call call) {
+    this.call = call;
     this.session = session;
     this.request = request;
   }
@@ -39,7 +41,8 @@ public final class Sql {
     }
     return new Sql(
         session,
-        Json.object().put("sql", text).put("args", values.isEmpty() ? null : values).build());
+        Json.object().put("sql", text).put("args", values.isEmpty() ? null : values).build(),
+        Call.post("sql").patience(PATIENCE));
   }
 
   /**
@@ -56,12 +59,12 @@ public final class Sql {
 
   /** Queries the tables as they were at a position or a time. */
   public Sql at(Point point) {
-    return with("at", Params.point(Objects.requireNonNull(point, "point")));
+    return with("at", Params.point(Objects.requireNonNull(point, "point"))).reliesOn(point);
   }
 
   /** Lets any node answer, once its views have reached this position. */
   public Sql waitFor(Position position) {
-    return with("wait_for", position.value());
+    return with("wait_for", position.value()).reliesOn(position);
   }
 
   /** Lets a node answer without asking the leader. The result may be stale. */
@@ -81,8 +84,7 @@ public final class Sql {
 
   /** Runs the query. Its warnings also go to the client's warning listener. */
   public Rows rows() {
-    Rows rows =
-        new Rows(session.forOperation().call(Call.post("sql").body(request).patience(PATIENCE)));
+    Rows rows = new Rows(session.forOperation().call(call.body(request)));
     rows.warnings().forEach(session::warn);
     return rows;
   }
@@ -103,7 +105,11 @@ public final class Sql {
   }
 
   private Sql with(String option, @Nullable Object value) {
-    return new Sql(session, request.toBuilder().put(option, value).build());
+    return new Sql(session, request.toBuilder().put(option, value).build(), call);
+  }
+
+  private Sql reliesOn(Point point) {
+    return new Sql(session, request, call.reliesOn(point));
   }
 
   private static Json argument(@Nullable Object value) {

@@ -45,7 +45,7 @@ public final class StateRead<S> {
 
   /** Reads the state as it was at this point. */
   public StateRead<S> at(Point at) {
-    return with("at", Params.point(at, stream));
+    return with("at", Params.point(at, stream)).with("at point", at);
   }
 
   /** Folds the events that had occurred by the time of {@link #at}, whenever they were recorded. */
@@ -65,7 +65,7 @@ public final class StateRead<S> {
 
   /** Makes the node wait until it has this position. */
   public StateRead<S> waitFor(Position position) {
-    return with("wait-for", position.value());
+    return with("wait-for", position.value()).with("wait-for point", position);
   }
 
   /**

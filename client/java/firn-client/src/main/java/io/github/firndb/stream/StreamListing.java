@@ -22,7 +22,8 @@ public final class StreamListing implements Iterable<StreamInfo> {
 
   /** Lists the streams as they were at this point. */
   public StreamListing at(Point at) {
-    return new StreamListing(session, Params.with(params, "at", Params.point(at)));
+    Map<String, Object> withAt = Params.with(params, "at", Params.point(at));
+    return new StreamListing(session, Params.with(withAt, "at point", at));
   }
 
   /** Fetches up to this many streams with each request. */

@@ -141,6 +141,6 @@ public final class Streams {
 
   private Position change(Call call, Json.Builder body) {
     Call change = call.body(body.build()).key(UUID.randomUUID().toString()).changes();
-    return new Position(session.forOperation().call(change).get("position").asLong());
+    return Params.parsePosition(session.forOperation().call(change), "position", "checkpoint_time");
   }
 }

@@ -2,12 +2,18 @@ package io.github.firndb.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.firndb.Point;
+import io.github.firndb.Position;
 import io.github.firndb.json.Json;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +26,7 @@ public final class Call {
   Map<String, Json> params = Map.of();
   byte @Nullable [] body;
   @Nullable String key;
+  Set<String> checkpoints = Set.of();
   boolean changes;
   boolean idempotent = true;
   Duration wait = Duration.ZERO;
@@ -102,19 +109,25 @@ public final class Call {
     return params(Collections.<String, @Nullable Object>singletonMap(name, value));
   }
 
-  /** Sets several parameters, each like {@link #param}. */
+  /**
+   * Sets several parameters, each like {@link #param}. A {@link Point} is not sent as one, but
+   * {@linkplain #reliesOn(Point) relied on}.
+   */
   public Call params(Map<String, ? extends @Nullable Object> values) {
     var all = new LinkedHashMap<>(params);
+    Call relying = this;
     for (var entry : values.entrySet()) {
       Object value = entry.getValue();
       if (value == null) {
         all.remove(entry.getKey());
+      } else if (value instanceof Point point) {
+        relying = relying.reliesOn(point);
       } else {
         boolean isDocument = value instanceof Json json && (json.isObject() || json.isArray());
         all.put(entry.getKey(), Json.of(isDocument ? value.toString() : value));
       }
     }
-    return with(copy -> copy.params = all);
+    return relying.with(copy -> copy.params = all);
   }
 
   /** Sets the body. */
@@ -125,6 +138,22 @@ public final class Call {
   /** Sets the {@code Idempotency-Key} header. */
   public Call key(String key) {
     return with(copy -> copy.key = key);
+  }
+
+  /** Makes a node refuse the call if one of the points is from a result that the store has lost. */
+  public Call reliesOn(Collection<? extends @Nullable Point> points) {
+    var all = new LinkedHashSet<>(checkpoints);
+    for (Point point : points) {
+      if (point instanceof Position(long value, Instant time) && value > 0 && time != null) {
+        all.add(value + " " + time);
+      }
+    }
+    return all.isEmpty() ? this : with(copy -> copy.checkpoints = all);
+  }
+
+  /** Like {@link #reliesOn(Collection)}, for one point. */
+  public Call reliesOn(@Nullable Point point) {
+    return reliesOn(Collections.singleton(point));
   }
 
   /** Marks a call whose outcome is unknown if its response is lost. */
@@ -189,6 +218,7 @@ public final class Call {
     copy.params = params;
     copy.body = body;
     copy.key = key;
+    copy.checkpoints = checkpoints;
     copy.changes = changes;
     copy.idempotent = idempotent;
     copy.wait = wait;

@@ -65,6 +65,9 @@ final class Exchange {
     if (call.key != null) {
       request.header("Idempotency-Key", call.key);
     }
+    if (!call.checkpoints.isEmpty()) {
+      request.header("Firn-Checkpoint", String.join(", ", call.checkpoints));
+    }
     return content == null ? request : request.body("application/json", content);
   }
 
@@ -149,7 +152,8 @@ final class Exchange {
     // Closing the client lets a short request finish, so that its caller learns the outcome.
     Cancellation cancellation =
         session.isCancellable() || call.isHeld() ? session.cancellation : INTERRUPT_ONLY;
-    return call.shareable ? transferShared(end, cancellation) : transferAlone(end, cancellation);
+    boolean shares = call.shareable && call.checkpoints.isEmpty(); // lines have no headers
+    return shares ? transferShared(end, cancellation) : transferAlone(end, cancellation);
   }
 
   private Response transferShared(long end, Cancellation cancellation) throws IOException {
