@@ -130,8 +130,10 @@ async function decideInTurn<S, E extends EventShape>(
     const writes = Array.isArray(returned) ? returned : await returned;
     if (!Array.isArray(writes))
       throw new InvalidError("the decision returned no array; return one");
-    if (writes.length === 0)
-      return { writes: [], schedules: [], position, repeated: false, partial };
+    if (writes.length === 0) {
+      const end = { position, checkpointTime: loaded.time };
+      return { writes: [], schedules: [], ...end, repeated: false, partial };
+    }
     const checksLast = onlyLast && condition && !partial;
     const last = checksLast ? { ...encodeCondition(condition), after: position } : undefined;
     try {
