@@ -44,11 +44,19 @@ func (o *Options) command(args ...string) *exec.Cmd {
 }
 
 func startProcess(o *Options) (_ *process, err error) {
-	args := []string{"up", "--temp", fmt.Sprint("--nodes=", cmp.Or(o.Nodes, 1)), "--port=0", "--kurrentdb-port=0"}
+	args := slices.Concat([]string{"up", "--temp", "--output=json"}, o.Args)
+	if o.Nodes != 0 {
+		args = append(args, fmt.Sprint("--nodes=", o.Nodes))
+	}
 	if o.TestClock {
 		args = append(args, "--test-clock")
 	}
-	p := &process{cmd: o.command(slices.Concat(args, o.Args, []string{"--output=json"})...), ended: make(chan struct{})}
+	for _, flag := range [][2]string{{"--nodes", "1"}, {"--port", "0"}, {"--kurrentdb-port", "0"}} {
+		if !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg+"=", flag[0]+"=") }) {
+			args = append(args, flag[0]+"="+flag[1])
+		}
+	}
+	p := &process{cmd: o.command(args...), ended: make(chan struct{})}
 	log := &transcript{}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	p.cmd.WaitDelay = time.Second // if Binary is a script, its child may keep the output open

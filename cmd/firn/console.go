@@ -49,8 +49,6 @@ type console struct {
 
 	errQueue *logqueue.Queue // of err while nodes run in this process; else nil
 
-	repeated []string // the warnings about repeated flags that are still to be printed
-
 	clientWarnings *atomic.Pointer[[]string] // see warnOfNodes; nil: they are not kept
 
 	clientName string // for the nodes; "": firn

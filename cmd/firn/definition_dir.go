@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -18,7 +17,6 @@ import (
 type definitionDir struct {
 	files   []deploy.File
 	queries []string // the paths of .sql files, which only some commands read
-	ignored []string // that may be meant as definitions
 }
 
 // loadDefinitions reads a directory, one file, or standard input for "-".
@@ -63,9 +61,6 @@ func (c *console) readDefinitions(path string) (*definitionDir, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range dir.ignored {
-		fmt.Fprintf(c.err, "firn: warning: %s is not read; its name must end in .yaml, .yml or .json\n", name)
-	}
 	if len(dir.files) == 0 {
 		return nil, usage("%s contains no .yaml, .yml or .json files; use firn apply --export to create them from a store", path)
 	}
@@ -97,7 +92,7 @@ func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
 		case filepath.Ext(name) == ".sql":
 			d.queries = append(d.queries, path)
 		case slices.Contains(definitionExtensions, filepath.Ext(strings.TrimSuffix(name, ".txt"))): // as Notepad saves it
-			d.ignored = append(d.ignored, path)
+			err = usage("%s would not be read; remove .txt from its name, or move it out of the directory", path)
 		}
 		if err != nil {
 			return err

@@ -57,7 +57,7 @@ See firn docs guides/integrations for Parquet.`,
 			switch {
 			case err != nil:
 				return err
-			case c.output == "csv":
+			case c.output == "csv", cmd.Flags().Changed("output") && c.output != "json" && !parquet:
 				return usage("firn export writes JSON lines, or Parquet with -o parquet; for CSV use firn sql -o csv")
 			case parquet && into == nil && c.terminalOut:
 				return errParquetOnTerminal
@@ -99,7 +99,9 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 }
 
 func runExport(s *session, q firn.Query, parquet bool) error {
-	s.noteDerivedTags(&q, "add --upcast")
+	if err := s.checkDerivedTags(&q, "add --upcast"); err != nil {
+		return err
+	}
 	show, hide := func(firn.Position) {}, func() {}
 	if s.terminalErr && !s.terminalOut {
 		head, _, err := s.db.Head(s.ctx, q.Consistency)

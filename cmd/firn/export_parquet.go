@@ -37,7 +37,9 @@ func (o *exportOptions) destination(c *console, parquet bool) (bucket.Bucket, er
 const progressEvents = 1024
 
 func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
-	s.noteDerivedTags(&q, "add --upcast")
+	if err := s.checkDerivedTags(&q, "add --upcast"); err != nil {
+		return err
+	}
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}

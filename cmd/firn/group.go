@@ -108,29 +108,16 @@ To change the group's stream or category, use firn apply.`,
 }
 
 func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool), preview *previewFlags) error {
-	readAt, _, err := s.db.Head(s.ctx, firn.Consistency{})
-	if err != nil {
-		return err
-	}
 	info, err := deploy.ExactGroupInfo(s.ctx, s.db, name)
 	if err != nil {
 		return err
 	}
-	update, next := s.db.UpdateGroup, info.Group
+	next := info.Group
 	newFilter := edit(&next)
-	if newFilter {
-		update = s.db.UpdateGroupFilter
-	}
 	err = s.change(preview, previewedChange{
 		fields:  []output.Field{output.Text("group", name)},
 		preview: func(v *deploy.Previewer) *deploy.Preview { return v.UpdateGroup(s.ctx, &info, next) },
-		commit: func(*deploy.Preview) error {
-			at, err := update(s.ctx, next)
-			if err == nil {
-				s.warnOfOverwrittenGroup(name, readAt, at)
-			}
-			return s.groupChanged(name, at, err)
-		},
+		commit:  func(*deploy.Preview) error { return storeGroup(s, name, edit) },
 	})
 	mayBeOvertaken := info.InFlight > 0 || info.Checkpoint > info.Passed
 	if becomesOrdered := info.Group.Unordered && !next.Unordered; err == nil && becomesOrdered && mayBeOvertaken {
@@ -142,21 +129,35 @@ func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool
 	return err
 }
 
-// warnOfOverwrittenGroup looks for a change between reading a group and updating it, because an update
-// stores all settings. A failure does not fail the command, whose change is made.
-func (s *session) warnOfOverwrittenGroup(name string, readAt, updatedAt firn.Position) {
-	if updatedAt <= readAt+1 {
-		return
+// storeGroup reads the group again, because an update stores all settings, and others may have changed
+// during a preview. It fails if one has changed in the moment that remains.
+func storeGroup(s *session, name string, edit func(*firn.Group) (newFilter bool)) error {
+	readAt, _, err := s.db.Head(s.ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	info, err := deploy.ExactGroupInfo(s.ctx, s.db, name)
+	if err != nil {
+		return err
+	}
+	update := s.db.UpdateGroup
+	if edit(&info.Group) {
+		update = s.db.UpdateGroupFilter
+	}
+	updatedAt, err := update(s.ctx, info.Group)
+	if err != nil || updatedAt <= readAt+1 {
+		return s.groupChanged(name, updatedAt, err)
 	}
 	versions, err := s.db.DefinitionVersions(s.ctx, firn.GroupDefinition, name)
 	if err != nil {
-		_, _ = fmt.Fprintf(s.err, "firn: could not find out whether the group %s was changed at the same time: %v\n", name, err)
+		return fmt.Errorf("the group %s is updated, but the check for a simultaneous change failed: %w", name, err)
 	}
 	for i := range versions {
 		if at := versions[i].Position; readAt < at && at < updatedAt {
-			_, _ = fmt.Fprintf(s.err, "firn: warning: the group %s was also changed at position %d, and this update may have undone that; check it with firn group show\n", name, at)
+			return firn.Errorf(firn.ErrConflict, "the group %s is updated, but was also changed at position %d, and this update may have undone that; check it with firn group show", name, at)
 		}
 	}
+	return s.groupChanged(name, updatedAt, nil)
 }
 
 func newGroupDeleteCommand(c *console) *cobra.Command {

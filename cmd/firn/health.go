@@ -36,16 +36,16 @@ type healthOptions struct {
 func newHealthCommand(c *console) *cobra.Command {
 	var o healthOptions
 	cmd := &cobra.Command{
-		Use:   "health [H:P]",
+		Use:   "health [H:P|self]",
 		Short: "Check whether a node is running or ready",
 		Long: `Check whether a node is running or, with --ready, whether it can serve all requests. The
 exit status is 5 if the answer is no. Container engines and scripts can use this command
 instead of curl.
 
 H:P is the node's --http address, with or without TLS. The node's certificate is not
-verified. If you omit H:P, the command uses FIRN_SERVE_HTTP, then the address in the
-file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420. --addr, FIRN_ADDR and contexts
-name a node's client port, so they do not choose the node here; use firn status for those.
+verified. With self or no argument, the command uses FIRN_SERVE_HTTP, then the address in
+the file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420. FIRN_ADDR and contexts name a
+client port, so they cannot choose the node: if they name another one, pass H:P or self.
 
 See firn docs generated/metrics.`,
 		Args: cmdline.Args("[H:P]"),
@@ -62,11 +62,11 @@ See firn docs generated/metrics.`,
 
 // healthAddr returns the HTTP address to check. It cannot be derived from a client address.
 func (c *console) healthAddr(cmd *cobra.Command, given string) (addr string, err error) {
-	if given != "" {
-		return given, nil
-	}
 	if cmd.Flags().Changed("addr") {
 		return "", usage("--addr %.200q names a client port, but firn health checks a node's --http address; pass that instead, as in firn health %s, or use firn status", c.addr, healthAddrDefault)
+	}
+	if given != "" && given != "self" {
+		return given, nil
 	}
 	addr = c.env(servePrefix + "HTTP")
 	if file := c.env(servePrefix + "CONFIG"); addr == "" && file != "" {
@@ -74,9 +74,8 @@ func (c *console) healthAddr(cmd *cobra.Command, given string) (addr string, err
 			return "", err
 		}
 	}
-	// This is no error, because a container's own health check must work beside such settings.
-	if other := c.otherTarget(); addr == "" && other != "" {
-		c.warn(fmt.Sprintf("this checks %s, not %s; pass a node's --http address, or use firn status", healthAddrDefault, other))
+	if other := c.otherTarget(); given == "" && addr == "" && other != "" {
+		return "", usage("this would check %s, not %s; pass a node's --http address, or self for this machine's node, or use firn status", healthAddrDefault, other)
 	}
 	return cmp.Or(addr, healthAddrDefault), nil
 }

@@ -56,7 +56,7 @@ func TestHealthAnswersForNoOtherNode(t *testing.T) {
 	t.Parallel()
 	c := withContexts(t)
 	base := c.env
-	for _, test := range []struct{ variable, value, addr, warning string }{
+	for _, test := range []struct{ variable, value, addr, refusal string }{
 		{"FIRN_ADDR", "db1:7400", healthAddrDefault, "not db1:7400, which FIRN_ADDR names"},
 		{"FIRN_CONTEXT", "", healthAddrDefault, "not p1:1,p2:1, which the context production names"},
 		{"FIRN_ADDR", "localhost:7400", healthAddrDefault, ""},
@@ -65,11 +65,13 @@ func TestHealthAnswersForNoOtherNode(t *testing.T) {
 	} {
 		c.env = maps.Clone(base)
 		c.env[test.variable] = test.value
-		var out bytes.Buffer
-		console := c.console("", &out, &out)
+		console := c.console("", new(bytes.Buffer), new(bytes.Buffer))
 		addr, err := console.healthAddr(newHealthCommand(console), "")
-		if addr != test.addr || err != nil || !strings.Contains(out.String(), test.warning) || test.warning == "" && out.Len() > 0 {
-			t.Errorf("%+v: got %s, %v and %q", test, addr, err, &out)
+		if test.refusal == "" && (addr != test.addr || err != nil) || !strings.Contains(fmt.Sprint(err), test.refusal) {
+			t.Errorf("%+v: got %s, %v", test, addr, err)
+		}
+		if addr, err := console.healthAddr(newHealthCommand(console), "self"); addr != test.addr || err != nil {
+			t.Errorf("%+v: self is %s, %v", test, addr, err)
 		}
 	}
 }

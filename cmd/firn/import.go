@@ -54,11 +54,13 @@ With --keep-time, which --from implies, events are recorded under their original
 This requires an empty store, because time never goes backwards in a store. With or
 without the flag, the original time is kept in the "occurred" field.
 
-If a file's format, encoding or columns are wrong, nothing is stored. A single invalid
-line is skipped, along with all later lines for the same stream. The exit status is 1 as
-long as any lines are missing. To add them, correct the file and import it again.
+If a file's format, encoding or columns are wrong, nothing is stored. The import stops
+at an invalid line, with exit status 1. Correct or delete the line, and run the same
+command again to resume. --dry-run lists the invalid lines.
 
-A file that lists its newest event first is rejected unless you pass --reverse.
+The import also stops before it would put an event after a newer one of its stream,
+unless you pass --allow-older. For a file that lists its newest event first, pass
+--reverse.
 
 Rows that an earlier import stored are recognised, even if a spreadsheet has rewritten
 100.10 as 100.1. If rows without an id are similar but not identical to stored events,
@@ -74,7 +76,6 @@ type importOptions struct {
 	from, table string
 	ignoreACL   bool
 	reverse     bool
-	anyOrder    bool   // --reverse=false was given
 	command     string // that continues this import
 }
 
@@ -115,10 +116,10 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.Name, "name", "", "name that identifies this import, so that its file can grow between runs (default: the file's SHA-256, or the source's name)")
 	f.Uint64Var(&o.Rate, "rate", 0, "maximum number of events per second (default: no limit)")
 	f.IntVar(&o.Batch, "batch", 500, "maximum number of events per atomic append")
-	f.BoolVar(&o.Strict, "strict", false, "stop at the first invalid line")
 	f.BoolVar(&o.KeepTime, "keep-time", false, "record each event under its original time, as long as time does not go backwards (default with --from)")
 	f.BoolVar(&o.Again, "again", false, "start from the first line, regardless of what was imported before")
 	f.BoolVar(&o.DryRun, "dry-run", false, "report what would be stored and rejected, without storing anything")
+	f.BoolVar(&o.AllowOlder, "allow-older", false, "append an event even if its stream has a newer one, in the store or earlier in the file")
 	f.BoolVar(&o.AllowGaps, "allow-gaps", false, "accept streams with missing versions")
 	f.BoolVar(&o.IgnoreVersions, "ignore-versions", false, "accept any version numbers; in a custom layout, the version column then does not determine the order")
 	f.BoolVar(&o.reverse, "reverse", false, "read the file backwards, for a file that lists its newest event first; --reverse=false keeps the file order regardless of the times")
@@ -165,12 +166,14 @@ func (o *importOptions) complete(cmd *cobra.Command, words []string) error {
 		return usage("--ignore-acl needs --from kurrentdb://…")
 	case kurrent.IsURL(o.from) && (o.Again || o.table != "" || o.Mapping != ""):
 		return usage("KurrentDB events are copied unchanged, and only once; omit --again, --table and the column flags")
+	case kurrent.IsURL(o.from) && (o.AllowOlder || o.AllowGaps || o.IgnoreVersions):
+		return usage("KurrentDB events keep their revisions; omit --allow-older, --allow-gaps and --ignore-versions")
 	case o.Follow && o.DryRun:
 		return usage("--follow cannot be combined with --dry-run")
 	case o.Batch < 1 || o.Batch > importer.BatchMax:
 		return usage("--batch %d is out of range; use 1 to %d", o.Batch, importer.BatchMax)
 	}
-	if o.anyOrder = cmd.Flags().Changed("reverse") && !o.reverse; o.reverse {
+	if o.KeepOrder = cmd.Flags().Changed("reverse") && !o.reverse; o.reverse {
 		o.Mapping = strings.TrimSpace(o.Mapping + " --reverse")
 	}
 	o.KeepTime = o.KeepTime || o.from != "" && !cmd.Flags().Changed("keep-time")
@@ -224,7 +227,7 @@ func runImport(s *session, db importer.Store, o importOptions) error {
 
 func importFile(s *session, db importer.Store, o *importOptions) (*importer.Result, error) {
 	f, err := importfile.Open(s.ctx, importfile.Options{
-		Path: o.path, Stdin: s.in, Named: o.Name != "", Mapping: o.columns, Command: o.command, Reverse: o.reverse, AnyOrder: o.anyOrder,
+		Path: o.path, Stdin: s.in, Named: o.Name != "", Mapping: o.columns, Command: o.command, Reverse: o.reverse, AnyOrder: o.KeepOrder || o.AllowOlder && !o.reverse,
 	})
 	if err != nil {
 		return nil, err

@@ -145,8 +145,8 @@ func TestImportOfALongMendedFile(t *testing.T) {
 	}
 	c := newCLI(t)
 	c.run("", "import", table(".0", 700), "--data", ".", "--reverse")
-	c.ok("append", "a-0", "--type", "FromTheApplication")
-	if got := c.ok("import", table("", 0), "--data", ".", "--reverse"); !strings.Contains(got, `"appended":67,"already_stored":833`) {
+	c.ok("append", "a-0", "--type", "FromTheApplication", "--occurred", "2026-03-01")
+	if got := c.ok("import", table("", 0), "--data", ".", "--reverse"); !strings.Contains(got, `"appended":201,"already_stored":699`) {
 		t.Errorf("printed %s", got)
 	}
 	want := 1
@@ -241,7 +241,7 @@ func TestImportOfAMendedFileByUsersWhoAreNoAdmins(t *testing.T) {
 		t.Helper()
 		o.want(status, words, "import", path, "--data", ".", "--category", category, "--token", token)
 	}
-	importAs(shop, wrong, "order", exitOther, "not imported")
+	importAs(shop, wrong, "order", exitOther, "the import stopped")
 	importAs(shop, mended, "order", exitConflict, "may not read")
 	importAs(writer, mended, "order", exitDone, `"appended":1,"already_stored":1`)
 	importAs(writer, mended, "sale", exitConflict, "imported before")

@@ -49,10 +49,10 @@ func TestImportNeverReorders(t *testing.T) {
 		wrong string
 		a, b  string // streams after that
 	}{
-		{"a line that tells its stream", 3, spoilt("3", "a-1"), "1", "2 4"},
-		{"a line that the store refuses", 3, strings.Replace(ce("3", "a-1"), `"T"`, `"$T"`, 1), "1", "2 4"},
+		{"a line that tells its stream", 3, spoilt("3", "a-1"), "1", "2"},
+		{"a line that the store refuses", 3, strings.Replace(ce("3", "a-1"), `"T"`, `"$T"`, 1), "1", "2"},
 		{"a line that tells no stream", 3, "{\n", "1", "2"},
-		{"the first line", 1, spoilt("1", "a-1"), "", "2 4"},
+		{"the first line", 1, spoilt("1", "a-1"), "", ""},
 		{"the last line", 7, spoilt("7", "a-1"), "1 3 5", "2 4"},
 	} {
 		bad := append([]string(nil), good...)
@@ -75,7 +75,7 @@ func TestImportNeverReorders(t *testing.T) {
 				c.run("", append([]string{"import", path}, words...)...)
 				c.db.refuse = nil
 				for range 2 {
-					if r := c.run("", append([]string{"import", path}, words...)...); r.status != exitOther || !strings.Contains(r.err, "not imported") {
+					if r := c.run("", append([]string{"import", path}, words...)...); r.status != exitOther || !strings.Contains(r.err, fmt.Sprintf("events.ndjson:%d: ", test.line)) {
 						t.Fatalf("%s, stopped after %d: exit %d\n%s", test.name, stop, r.status, r.err)
 					}
 				}
@@ -92,25 +92,35 @@ func TestImportNeverReorders(t *testing.T) {
 	}
 }
 
-// TestImportOfAGrowingFileWithAWrongLine holds that the order is kept in later runs too.
-func TestImportOfAGrowingFileWithAWrongLine(t *testing.T) {
+func TestImportOfAGrowingPipeWithAWrongLine(t *testing.T) {
 	c := newCLI(t)
-	text := spoilt("1", "a-1") + ce("2", "b-1")
-	for _, more := range []string{"", ce("3", "a-1") + ce("4", "b-1"), ce("5", "a-1") + ce("6", "b-1")} {
+	text := ce("0", "b-1") + spoilt("1", "a-1") + ce("2", "b-1")
+	for _, more := range []string{"", ce("3", "a-1") + ce("4", "b-1")} {
 		text += more
-		if r := c.run(text, "import", "-", "--name", "feed"); r.status != exitOther {
+		if r := c.run(text, "import", "-", "--name", "feed"); r.status != exitOther || c.order("a-1") != "" || c.order("b-1") != "0" {
 			t.Fatalf("exit %d: %s", r.status, r.err)
 		}
 	}
-	if a, b := c.order("a-1"), c.order("b-1"); a != "" || b != "2 4 6" {
-		t.Errorf("a-1 is %q, b-1 %q", a, b)
-	}
 	corrected := strings.Replace(text, "},\n", "}\n", 1)
-	if r := c.run(corrected, "import", "-", "--name", "feed"); r.status != exitConflict || !strings.Contains(r.err, "--again") {
+	if r := c.run(corrected, "import", "-", "--name", "feed"); r.status != exitDone || c.order("a-1") != "1 3" || c.order("b-1") != "0 2 4" {
 		t.Errorf("exit %d: %s", r.status, r.err)
 	}
-	if r := c.run(corrected, "import", "-", "--name", "feed", "--again"); r.status != exitDone || c.order("a-1") != "1 3 5" || c.order("b-1") != "2 4 6" {
-		t.Errorf("exit %d: %s", r.status, r.err)
+}
+
+// TestImportAfterLinesWereLeftOut reads progress as release 0.6 wrote it after an invalid line.
+func TestImportAfterLinesWereLeftOut(t *testing.T) {
+	c := newCLI(t)
+	c.ok("import", file(t, ce("2", "b-1")))
+	data := `{"file":"x","line":3,"events":1,"refused":2,"done":true,"sum":"AA==","sound":{"line":0},"left_out":["a-1"],"rules":2}`
+	progress := firn.Draft{ID: firn.NewID(), Type: importer.ProgressType, Data: []byte(data)}
+	if _, err := c.db.Append(t.Context(), firn.To(firn.ImportStreamPrefix+"feed", firn.None, progress)); err != nil {
+		t.Fatal(err)
+	}
+	rest := ce("2", "b-1") + ce("3", "a-1")
+	c.fails(exitOther, "events.ndjson:1: ", "import", "--name", "feed", file(t, spoilt("1", "a-1")+rest))
+	c.ok("import", "--name", "feed", file(t, ce("1", "a-1")+rest))
+	if a, b := c.order("a-1"), c.order("b-1"); a != "1 3" || b != "2" {
+		t.Errorf("a-1 is %q, b-1 %q", a, b)
 	}
 }
 
@@ -181,12 +191,12 @@ func TestImportWithoutRulesInItsProgress(t *testing.T) {
 
 func TestImportStopsAtAWrongLine(t *testing.T) {
 	c := newCLI(t)
-	const words = "stopped at line 3, which is invalid; the lines up to 2 are imported"
+	const words = "the import stopped at this line, after storing 2 events. Correct or delete it, and run the same command again to resume"
 	good := ce("1", "a-1") + ce("2", "a-1")
 	for _, wrong := range []string{"{\n", spoilt("3", "a-1"), strings.Replace(ce("3", "a-1"), `"T"`, `"$T"`, 1)} {
 		path := file(t, good+wrong+ce("4", "a-1"))
-		c.fails(exitOther, words, "import", path, "--strict")
-		c.fails(exitOther, words, "import", path, "--strict")
+		c.fails(exitOther, words, "import", path)
+		c.fails(exitOther, words, "import", path)
 	}
 	if got := c.order("a-1"); got != "1 2" {
 		t.Errorf("a-1 is %q", got)
@@ -226,28 +236,5 @@ func TestImportOfAPipe(t *testing.T) {
 	c.ok("import", path)
 	if got := c.order("a-1"); got != "1" {
 		t.Errorf("a-1 is %q", got)
-	}
-}
-
-// TestImportOfAnOlderFile says that a stream is out of order where its later events were
-// stored first, and only there.
-func TestImportOfAnOlderFile(t *testing.T) {
-	const note = `the stream "a-1", and maybe others, is not in the file's order`
-	for name, test := range map[string]struct {
-		before, file string
-		isNoted      bool
-	}{
-		"its end was stored":       {ce("3", "a-1"), ce("1", "a-1") + ce("2", "a-1") + ce("3", "a-1"), true},
-		"its beginning was stored": {ce("1", "a-1"), ce("1", "a-1") + ce("2", "a-1") + ce("3", "a-1"), false},
-		"another stream was":       {ce("3", "b-1"), ce("1", "a-1") + ce("2", "a-1") + ce("3", "b-1"), false},
-		"an event stands twice":    {ce("1", "b-1"), ce("1", "a-1") + ce("2", "a-1") + ce("1", "a-1"), false},
-	} {
-		for _, batch := range []string{"1", "500"} {
-			c := newCLI(t)
-			c.ok("import", file(t, test.before))
-			if r := c.run("", "import", "--batch", batch, file(t, test.file)); r.status != exitDone || strings.Contains(r.err, note) != test.isNoted {
-				t.Errorf("%s, batches of %s: exit %d: %s", name, batch, r.status, r.err)
-			}
-		}
 	}
 }

@@ -65,6 +65,9 @@ func runLimit(s *session, o limitOptions) error {
 	if (o.stream == "") == (o.category == "") {
 		return usage("specify either STREAM or --category C")
 	}
+	if !o.setsLimits() && (o.preview.dryRun || o.preview.confirm) {
+		return usage("--dry-run and --confirm require --max-age or --max-count")
+	}
 	before, info, err := s.currentLimits(o)
 	if err != nil {
 		return err
@@ -78,16 +81,11 @@ func runLimit(s *session, o limitOptions) error {
 	}
 	err = s.change(&o.preview, previewedChange{
 		fields: limitFields(o.stream, next),
-		preview: func(v *deploy.Previewer) (p *deploy.Preview) {
+		preview: func(v *deploy.Previewer) *deploy.Preview {
 			if o.category != "" {
-				p = v.CategoryLimits(s.ctx, before, next)
-			} else {
-				p = v.StreamLimits(s.ctx, info, next)
+				return v.CategoryLimits(s.ctx, before, next)
 			}
-			if o.maxAge != nil {
-				p.Notes = append(p.Notes, deploy.MinutesNotes(*o.maxAge)...)
-			}
-			return p
+			return v.StreamLimits(s.ctx, info, next)
 		},
 		commit: func(*deploy.Preview) error { return storeLimits(s, o) },
 	})
@@ -116,6 +114,9 @@ func storeLimits(s *session, o limitOptions) error {
 func (o *limitOptions) apply(l *firn.Limits) error {
 	if o.maxAge != nil {
 		if l.MaxAge = 0; *o.maxAge != "none" {
+			if err := times.CheckRetention(*o.maxAge); err != nil {
+				return usage("--max-age %v", err)
+			}
 			d, err := times.ParseSpan(*o.maxAge)
 			if err != nil || d == 0 {
 				return usage("--max-age %q is not valid; use a duration such as 36h or 30d, or none", *o.maxAge)

@@ -45,12 +45,12 @@ func (c *console) execute(ctx context.Context, root *cobra.Command, args []strin
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		eachCommand(root, c.addCompletions)
 	}
-	root.PersistentPreRunE = func(cmd *cobra.Command, words []string) (err error) {
-		if c.repeated, err = flags.CheckRepeated(cmd, line); err != nil {
+	root.PersistentPreRunE = func(cmd *cobra.Command, words []string) error {
+		if err := flags.RefuseRepeated(cmd, line); err != nil {
 			return err
 		}
-		if cmd.Name() != "serve" { // which first chooses the format of its log
-			c.warnOfRepeatedFlags()
+		if err := flags.RefuseContradictions(cmd.Flags()); err != nil {
+			return err
 		}
 		return flags.RefuseEmpty(cmd, words)
 	}
@@ -59,13 +59,6 @@ func (c *console) execute(ctx context.Context, root *cobra.Command, args []strin
 	c.early = earlyDial{ctx: ctx}
 	defer c.early.close()
 	return c.finish(root.ExecuteContext(ctx), args)
-}
-
-func (c *console) warnOfRepeatedFlags() {
-	for _, warning := range c.repeated {
-		c.warn(warning)
-	}
-	c.repeated = nil
 }
 
 const otherCommands = "Other commands:"

@@ -120,7 +120,9 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool, withMark b
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}
-	s.noteDerivedTags(&q, "leave out --raw")
+	if err := s.checkDerivedTags(&q, "leave out --raw"); err != nil { // which asks for what is stored
+		s.printNotes([]string{err.Error()})
+	}
 	s.print.As(output.EventsOf(q.Stream))
 	limit := q.Limit
 	if wanted != nil {

@@ -4,7 +4,6 @@ package main
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,13 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-)
-
-var (
-	destructiveVerbs = strings.Fields("erase delete remove drop cancel truncate limit rewind replay retry scavenge purge revoke")
-
-	// selectNothing are the flags of such commands that do not say what is removed or delivered again.
-	selectNothing = strings.Fields("expect id due dir examples bucket-endpoint bucket-key")
 )
 
 // twoValues has valid values for each type of flag.
@@ -41,12 +33,6 @@ func TestEveryFlagTwice(t *testing.T) {
 			set.VisitAll(func(f *pflag.Flag) { checkFlagTwice(c, cmd, f) })
 		}
 	})
-	for path, names := range flags.Selectors {
-		cmd, _, _ := root.Find(strings.Fields(path)[1:])
-		if cmd.CommandPath() != path || slices.ContainsFunc(names, func(name string) bool { return cmd.Flag(name) == nil }) {
-			t.Errorf("flags.Selectors has %s %v, which does not exist", path, names)
-		}
-	}
 }
 
 func checkFlagTwice(c *cli, cmd *cobra.Command, f *pflag.Flag) {
@@ -60,7 +46,6 @@ func checkFlagTwice(c *cli, cmd *cobra.Command, f *pflag.Flag) {
 	stub, _, _ := root.Find(path)
 	used := ""
 	stub.Args, stub.RunE = cobra.ArbitraryArgs, func(cmd *cobra.Command, _ []string) error {
-		console.warnOfRepeatedFlags() // as firn serve does
 		used = cmd.Flag(f.Name).Value.String()
 		return nil
 	}
@@ -68,18 +53,9 @@ func checkFlagTwice(c *cli, cmd *cobra.Command, f *pflag.Flag) {
 	status := console.execute(c.t.Context(), root, line)
 
 	named := strings.Contains(stderr.String(), "--"+f.Name+" is given more than once")
-	isOwnValue := cmd.LocalFlags().Lookup(f.Name) != nil && f.Value.Type() != "bool"
-	ok := false
-	switch {
-	case flags.TakesAll(f):
+	ok := status == exitUsage && used == "" && named
+	if flags.TakesAll(f) {
 		ok = strings.Contains(used, values[0]) && strings.Contains(used, values[1]) && !named
-	case slices.Contains(flags.Selectors[cmd.CommandPath()], f.Name):
-		ok = status == exitUsage && used == "" && named
-	case isOwnValue && slices.Contains(destructiveVerbs, cmd.Name()) && !slices.Contains(selectNothing, f.Name):
-		c.t.Errorf("%s --%s: make it a list, or add it to flags.Selectors or to selectNothing", cmd.CommandPath(), f.Name)
-		return
-	default:
-		ok = used == values[1] && named
 	}
 	if !ok {
 		c.t.Errorf("firn %s: exit %d, with the value %q\n%s", strings.Join(line, " "), status, used, &stderr)
@@ -95,13 +71,27 @@ func TestRepeatedFlags(t *testing.T) {
 		status int
 		words  string // "": standard error is empty
 	}{
-		{"-o text read a-1 --output=json", exitDone, `--output is given more than once, with different values; only the last, "json", is used`},
+		{"-o text read a-1 --output=json", exitUsage, `--output is given more than once, as "text" and "json"`},
 		{"read a-1 -ojson --output json", exitDone, ""},
-		{"read a-1 --limit 1 --limit 2 --limit 1", exitDone, `only the last, "1"`},
+		{"read a-1 --limit 1 --limit 2 --limit 1", exitUsage, `as "1" and "2"`},
 		{"append a-1 --type T --correlation --type", exitDone, ""},
-		{"read a-1 --token hush1 --token hush2", exitDone, "only the last is used"},
-		{"version --addr u:hush1@a --addr u:hush2@a", exitDone, "only the last is used"},
+		{"read a-1 --token hush1 --token hush2", exitUsage, "with different values"},
+		{"version --addr u:hush1@a --addr u:hush2@a", exitUsage, "with different values"},
 		{"schedule delete --prefix a --prefix b --yes", exitUsage, `as "a" and "b"; nothing was done`},
+		{"append a-1 --type T --expect none --expect any", exitUsage, `as "none" and "any"`},
+		{"delete a-1 --confirm --yes", exitUsage, "--confirm cannot be combined with --yes"},
+		{"limit a-1 --confirm=false --yes", exitDone, ""},
+		{"read a-1 --local=false --wait-for 1", exitUsage, "--local=false cannot be combined with --wait-for"},
+		{"apply --export dir --wait", exitUsage, "--export cannot be combined with --wait"},
+		{"bench load --events 1000 --streams 10", exitUsage, "--events cannot be combined with --streams"},
+		{"limit a-1 --dry-run", exitUsage, "require --max-age or --max-count"},
+		{"export -o table", exitUsage, "firn export writes JSON lines"},
+		{"health self --addr a:1", exitUsage, "names a client port"},
+		{"import --from kurrentdb://a --allow-gaps", exitUsage, "omit --allow-older, --allow-gaps"},
+		{"limit a-1 --max-age 6m", exitUsage, "for months write 180d, and for minutes 6m0s"},
+		{"serve --check --bucket-keep 6m", exitUsage, "for months write 180d"},
+		{"serve --check --archive-after 1.5m", exitUsage, "for months write 45d, and for minutes 1m30s"},
+		{"limit a-1 --max-age 6m0s --timeout 6m --dry-run", exitDone, "to undo"},
 		{"limit --category a --category a", exitDone, ""},
 		{"sql 'SELECT :a' --arg a=1 --arg a=2", exitUsage, "is given twice"},
 		{"serve --check --log-format json --id a --id b", exitUsage, "--id is given more than once"},

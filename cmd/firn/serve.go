@@ -162,7 +162,6 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 	if err == nil && o.log.isJSON() && !o.check {
 		c.log = o.Logger
 	}
-	c.warnOfRepeatedFlags()
 	if unread != nil || err != nil {
 		return cmp.Or(unread, err)
 	}

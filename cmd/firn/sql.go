@@ -79,11 +79,8 @@ permission.`,
 			if err != nil {
 				return err
 			}
-			if warning := flags.NullWarning(&q); warning != "" {
-				if q.FailOnWarning {
-					return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", warning)
-				}
-				_, _ = fmt.Fprintln(c.err, "firn: warning:", warning)
+			if err := flags.CheckNull(&q); err != nil {
+				return err
 			}
 			format := c.output
 			switch {

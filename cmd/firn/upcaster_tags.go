@@ -64,16 +64,17 @@ func (s *session) eachTagRule(do func(u *upcaster.Definition, rule *upcaster.Tag
 	return nil
 }
 
-// noteDerivedTags warns if a query of events as they are stored names a tag that upcasters derive.
-func (s *session) noteDerivedTags(q *firn.Query, advice string) {
+// checkDerivedTags fails if a query of events as they are stored names a tag that upcasters derive.
+func (s *session) checkDerivedTags(q *firn.Query, advice string) error {
 	if !q.Raw || q.Match == nil || q.Consistency != (firn.Consistency{}) { // a local read must not wait for a leader
-		return
+		return nil
 	}
 	keys, _ := s.db.Definitions(s.ctx, firn.TagsDefinition, firn.Point{}) // the read reports what is wrong
 	for _, key := range keys {
 		derived := func(tag string) bool { return strings.HasPrefix(tag, key.Name+":") }
 		if slices.ContainsFunc(q.Match, func(item firn.MatchItem) bool { return slices.ContainsFunc(item.Tags, derived) }) {
-			fmt.Fprintf(s.err, "firn: only stored tags are searched, but an upcaster derives %s:… too; %s\n", key.Name, advice)
+			return usage("only stored tags are searched, but an upcaster derives %s:… too; %s", key.Name, advice)
 		}
 	}
+	return nil
 }

@@ -40,7 +40,7 @@ func packImage(b *binary) (file, error) {
 		ExposedPorts: map[string]struct{}{"7400/tcp": {}, "7410/tcp": {}, "7420/tcp": {}},
 		Volumes:      map[string]struct{}{"/data": {}},
 		Healthcheck: &v1.HealthConfig{
-			Test:     []string{"CMD", "/firn", "health"},
+			Test:     []string{"CMD", "/firn", "health", "self"},
 			Interval: 10 * time.Second, StartPeriod: time.Minute,
 		},
 		Labels: map[string]string{

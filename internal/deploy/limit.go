@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func checkLimitName(d *Document, n *strictyaml.Node) {
@@ -25,6 +26,11 @@ func checkLimitName(d *Document, n *strictyaml.Node) {
 
 func (i *Item) parseLimit(d *Document) {
 	d.Allow("a limit", "limit", "max_age", "max_count")
+	if age := d.Get("max_age"); age != nil {
+		if err := times.CheckRetention(age.Value); err != nil {
+			d.Fault(age, "max_age: %v", err)
+		}
+	}
 	i.limits = firn.Limits{Category: i.Name, MaxAge: d.spanOf("max_age"), MaxCount: d.countOf("max_count", 63)}
 	if i.Text = limitText(i.limits); i.Text == nil && d.Count() == 0 {
 		d.Fault(d.Root, "the limit requires max_age or max_count; to remove it, use absent: true")
@@ -39,7 +45,7 @@ func limitText(l firn.Limits) []byte {
 	var w yamlWriter
 	w.text("limit", l.Category)
 	if l.MaxAge > 0 {
-		w.value("max_age", formatSpan(l.MaxAge))
+		w.value("max_age", formatAge(l.MaxAge))
 	}
 	if l.MaxCount > 0 {
 		w.value("max_count", l.MaxCount)
@@ -166,4 +172,12 @@ func applyLimit(ctx context.Context, store Target, c *Change) error {
 	l.Category = c.Name
 	_, err := store.Change(ctx, firn.CategoriesStream, firn.Any, l)
 	return err
+}
+
+// formatAge is like formatSpan, in a form that [times.CheckRetention] accepts.
+func formatAge(age time.Duration) string {
+	if age%time.Hour != 0 {
+		return age.String()
+	}
+	return formatSpan(age)
 }

@@ -200,7 +200,7 @@ func undoCategoryLimits(before, next firn.Limits) string {
 func limitFlags(before, next firn.Limits) (flags []string) {
 	age, count := "none", "none"
 	if before.MaxAge > 0 {
-		age = formatSpan(before.MaxAge)
+		age = formatAge(before.MaxAge)
 	}
 	if before.MaxCount > 0 {
 		count = strconv.FormatUint(before.MaxCount, 10)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -92,22 +91,7 @@ func (i *Item) notes(ctx context.Context, names *dryrun.Names) ([]string, error)
 		filter.Prefixes = slices.Compact(slices.Sorted(slices.Values(filter.Prefixes)))
 	}
 	notes, err := names.Unmatched(ctx, filter)
-	if age := i.document.Get("max_age"); age != nil {
-		notes = append(notes, MinutesNotes(age.Value)...)
-	}
 	return dryrun.About(i.String(), notes), err
-}
-
-// MinutesNotes is for a max_age that may be meant as months.
-func MinutesNotes(age string) []string {
-	const monthsMax, monthDays = 120, 30
-	digits, isMinutes := strings.CutSuffix(age, "m")
-	n, err := strconv.ParseUint(digits, 10, 64)
-	if !isMinutes || err != nil || n > monthsMax {
-		return nil
-	}
-	return []string{fmt.Sprintf("max_age: %s is %s, after which events expire; for %s write %dd, and if minutes are meant, %ds",
-		age, dryrun.Count(n, "minute"), dryrun.Count(n, "month"), n*monthDays, n*60)}
 }
 
 // noteForgotten is for an item that no file names. Unlike the others, an upcaster that stays after its

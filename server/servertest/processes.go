@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -135,8 +136,8 @@ func (p *Processes) Run(i int, flags ...string) {
 	for _, m := range members(p.places) {
 		list += "," + m.ID + "=" + m.Peer
 	}
-	args := append([]string{"serve", "--id", id(i), "--dir", p.Dir(i), "--listen", at.Client, "--peer", at.Peer,
-		"--http", at.HTTP, "--bootstrap", list[1:], "--cache", "64MiB"}, slices.Concat(p.tlsFlags(i), p.flags[i], flags)...)
+	args := serveArgs([]string{"--id", id(i), "--dir", p.Dir(i), "--listen", at.Client, "--peer", at.Peer,
+		"--http", at.HTTP, "--bootstrap", list[1:], "--cache", "64MiB"}, p.tlsFlags(i), p.flags[i], flags)
 	var cmd *exec.Cmd
 	if p.set == nil {
 		cmd = exec.Command(p.command(), args...)
@@ -144,6 +145,23 @@ func (p *Processes) Run(i int, flags ...string) {
 		cmd = p.asNode(server.Config{ID: id(i), Dir: p.Dir(i), Listen: at, Bootstrap: members(p.places), CacheBytes: 64 << 20})
 	}
 	p.start(i, cmd)
+}
+
+// serveArgs returns a command line on which each list's flags replace those of the lists before it.
+func serveArgs(lists ...[]string) []string {
+	args := []string{"serve"}
+	for i, list := range lists {
+		later, isReplaced := slices.Concat(lists[i+1:]...), false
+		for _, word := range list {
+			if name, _, _ := strings.Cut(word, "="); strings.HasPrefix(word, "--") {
+				isReplaced = slices.ContainsFunc(later, func(other string) bool { return strings.HasPrefix(other+"=", name+"=") })
+			}
+			if !isReplaced {
+				args = append(args, word)
+			}
+		}
+	}
+	return args
 }
 
 // RunAlone starts node i as the only member of a cluster, as after a restore.
@@ -169,8 +187,8 @@ func (p *Processes) Join(flags ...string) int {
 func (p *Processes) Rejoin(i int, through string, flags ...string) {
 	p.t.Helper()
 	at := p.places[i]
-	p.start(i, exec.Command(p.command(), append([]string{"serve", "--id", id(i), "--dir", p.Dir(i), "--listen", at.Client, "--peer", at.Peer,
-		"--http", at.HTTP, "--join", through, "--cache", "64MiB"}, slices.Concat(p.tlsFlags(i), flags)...)...))
+	p.start(i, exec.Command(p.command(), serveArgs([]string{"--id", id(i), "--dir", p.Dir(i), "--listen", at.Client, "--peer", at.Peer,
+		"--http", at.HTTP, "--join", through, "--cache", "64MiB"}, p.tlsFlags(i), flags)...))
 }
 
 func (p *Processes) start(i int, cmd *exec.Cmd) {

@@ -71,7 +71,7 @@ def test_fixture_uses_only_its_own_server(definitions: Path, monkeypatch: pytest
         same_port = ["--port", other.addr.partition(":")[2]]
         with pytest.raises(RuntimeError, match="in use"), start_firn(definitions, args=same_port):
             pass
-        with start_firn(definitions, args=["--nodes", "2", "-o", "table"]) as own:
+        with start_firn(definitions, args=["--nodes", "2"]) as own:
             own.db.append(NewEvent("tally-1", "Added", {}))
             assert (len(own.urls), own.db.state("tally-1").state) == (2, {"n": 11})
         assert other.db.head() == 0

@@ -68,7 +68,7 @@ test("a fixture uses only its own server", async (t) => {
 
   const samePort = [`--port=${server.addr.split(":")[1]}`];
   await assert.rejects(startFirn({ definitions, args: samePort }), /in use/);
-  const own = await startFirn({ definitions, args: ["--nodes", "2", "-o", "table"] });
+  const own = await startFirn({ definitions, args: ["--nodes", "2"] });
   t.after(own.stop);
   assert.equal(own.addresses.length, 2);
   await own.firn.append("tally-1", [{ type: "Added" }]);

@@ -48,7 +48,7 @@ kurrentdb:
 config:
   log-level: info
 
-extraArgs: [] # for firn serve; they win over config
+extraArgs: [] # for firn serve; they win over config, but must not repeat the chart's flags
 extraEnv: []
 
 bucket: # continuous backup to object storage; see firn docs guides/backups

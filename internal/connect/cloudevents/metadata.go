@@ -2,6 +2,7 @@ package cloudevents
 
 import (
 	"bytes"
+	"strconv"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -157,4 +158,16 @@ func without(object []byte, members []jsonline.Member) []byte {
 	}
 	end := bytes.LastIndexByte(object, '}')
 	return append(append([]byte(nil), object[:start]...), object[end:]...)
+}
+
+// Revision returns the revision that an event of Firn's export had where it was first recorded,
+// from its metadata; -1: it comes from no such export.
+func Revision(metadata []byte) int64 {
+	_, rest, _ := bytes.Cut(metadata, []byte(`"firnrevision":`))
+	if end := bytes.IndexAny(rest, ",}"); end > 0 {
+		if n, err := strconv.ParseInt(string(bytes.Trim(rest[:end], `"`)), 10, 64); err == nil {
+			return n
+		}
+	}
+	return -1
 }

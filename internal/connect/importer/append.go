@@ -67,7 +67,6 @@ func (im *importer) appendWithProgress(entries []entry, p progress) error {
 	}
 	if !im.DryRun {
 		im.expect = firn.At(done.Writes[len(writes)].LastRevision)
-		im.order.appended(done.Writes[:len(writes)])
 	}
 	return nil
 }

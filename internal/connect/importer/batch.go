@@ -22,7 +22,8 @@ type entry struct {
 	place  string
 	stream string
 	draft  firn.Draft
-	wrong  bool
+	event  *Event    // for checkBatchOrder
+	wrong  bool      // a dry run has reported it
 	old    bool      // the store has it, see markOld
 	time   time.Time // under which it is recorded if times are kept
 	late   bool      // that is the time of the event before it, because its own does not fit
@@ -88,6 +89,9 @@ func (im *importer) flush(upTo mark, done bool) error {
 		return err
 	}
 	checked, err := im.checkPlaces(entries)
+	if inOrder, refusal := im.checkBatchOrder(entries[:checked]); refusal != nil {
+		checked, err = inOrder, refusal
+	}
 	if err == nil {
 		return im.store(entries, upTo, done)
 	}

@@ -95,7 +95,7 @@ func (c *comparison) close() {
 
 func (c *comparison) digestSource(ctx context.Context) error {
 	return c.source.Scan(ctx, Passed, func(e *Event) error {
-		if e.Skip != "" || c.blocked[e.Stream] {
+		if e.Skip != "" {
 			return nil
 		}
 		s := c.streams[e.Stream]
@@ -121,7 +121,7 @@ func (c *comparison) digestStore(ctx context.Context) error {
 	add := func(e *firn.Event) error {
 		if s := c.streams[e.Stream]; s != nil {
 			s.firn.add(e.ID)
-		} else if isImported(e) && !unknown[e.Stream] && !c.blocked[e.Stream] {
+		} else if isImported(e) && !unknown[e.Stream] {
 			unknown[strings.Clone(e.Stream)] = true
 			c.remark(remarkDeleted, e.Stream)
 		}

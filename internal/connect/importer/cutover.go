@@ -20,7 +20,7 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, c.stopped(err)
 	}
-	result, err := c.report("correct them at the source, and import with --again; nothing is stored twice")
+	result, err := c.report()
 	busy := fmt.Sprintf("%s is still receiving writes (%s)", c.input, cmp.Or(activity.Writer, count(activity.Ahead, "new event")))
 	switch {
 	case err != nil, c.DryRun:
@@ -46,7 +46,7 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 	return result, nil
 }
 
-// settle copies the rest, and compares both sides unless the import has failed anyway.
+// settle copies the rest, and compares both sides.
 func (c *copier) settle(ctx context.Context) (found *comparison, activity Activity, err error) {
 	if c.Follow {
 		if activity, err = c.drain(ctx); err != nil || !activity.isQuiet() {
@@ -57,7 +57,7 @@ func (c *copier) settle(ctx context.Context) (found *comparison, activity Activi
 	for round := 0; round < 3 && c.queues.held > 0 && err == nil; round++ {
 		err = c.catchUp(ctx)
 	}
-	for pass := 0; pass < 2 && err == nil && !c.DryRun && c.progress.Refused+c.unread == 0; pass++ {
+	for pass := 0; pass < 2 && err == nil && !c.DryRun; pass++ {
 		if found, err = c.bringMissing(ctx); err != nil || found.absent == 0 {
 			break
 		}
@@ -116,7 +116,7 @@ func (c *copier) bringMissing(ctx context.Context) (*comparison, error) {
 	return found, cmp.Or(c.flushPending(), err)
 }
 
-// refuseHeld names the streams that still wait at the end.
+// refuseHeld refuses the events that still wait at the end.
 func (c *copier) refuseHeld() error {
 	for _, stream := range c.heldStreams() {
 		e, err := c.queues.first(stream)
@@ -130,7 +130,9 @@ func (c *copier) refuseHeld() error {
 			return err
 		}
 		gap = cmp.Or(c.wouldSplit(stream), gap, fmt.Errorf("stream %q has an earlier event that was written after the import reached its end", stream))
-		c.refuse(c.read.Line, e.Place, gap) // a strict import ends here too
+		if err := c.refuse(e.Place, gap); err != nil {
+			return err
+		}
 	}
 	return nil
 }

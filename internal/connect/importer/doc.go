@@ -1,8 +1,8 @@
 // Package importer appends the events of a file, or of another running store, to Firn.
 //
 // Each atomic append holds a run of events and the import's progress, so an import that is
-// interrupted continues exactly where it stopped. After an event that is refused, later events
-// of its stream are left out, so that no stream ends up in another order than its source.
+// interrupted continues exactly where it stopped. It stops at the first record that cannot be
+// imported, and before it would put an event after a newer one: see order.go.
 //
 // A stream's own order wins over the input's: see sequence.go. An import from a running store ends
 // with a comparison of both sides: see compare.go.

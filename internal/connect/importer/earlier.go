@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -110,15 +109,8 @@ func (im *importer) readEvents(q firn.Query) (events []firn.Event, err error) {
 	return events, err
 }
 
-// passed notes whether the file at hand, read up to a mark, is the one that was imported.
-func (p *earlierImport) passed(at mark) {
-	switch {
-	case at.Line == p.Line && bytes.Equal(at.Sum, p.Sum):
-		p.shared = p.Events
-	case p.Sound != nil && at.Line == p.Sound.Line && bytes.Equal(at.Sum, p.Sound.Sum):
-		p.shared = max(p.shared, p.Sound.Events)
-	}
-}
+// stoppedBeforeEnd reports whether it has stored every record up to its line, and no further.
+func (p *earlierImport) stoppedBeforeEnd() bool { return !p.Done && p.Refused == 0 && p.Held == 0 }
 
 // mayBeMendedAs reports whether it left records out, and a file looks like its corrected one.
 func (p *earlierImport) mayBeMendedAs(file string, lines int) bool {

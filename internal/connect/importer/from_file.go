@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"path/filepath"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/textfile"
@@ -34,8 +33,8 @@ type File struct {
 // readError is an error of the file, not of the store.
 type readError struct{ error }
 
-// FromFile imports what is not yet imported of a file. If it gets to the end, there is a
-// result, even together with an error about records that are missing.
+// FromFile imports what is not yet imported of a file. A dry run that finds invalid records
+// returns a result together with an error.
 func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error) {
 	im := newImporter(ctx, db, o, nameOf(f, &o), f.Path, f.Unit)
 	defer im.queues.clear()
@@ -48,17 +47,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 		return nil, err
 	}
 	if !im.progress.Done || o.Name != "" { // a file with a name may have grown
-		err := im.readFile(f, stored)
-		if corrected, ok := errors.AsType[*correctedFile](err); ok && !f.Once {
-			sound, before := corrected.sound, im.progress
-			im.restart(progress{File: filepath.Base(f.Path), Line: sound.Line, Events: sound.Events, Sum: sound.Sum, Anew: true})
-			if stored, err = im.prepare(f, &before); err != nil {
-				return nil, err
-			}
-			im.notef("firn: %s was corrected after %s %d; importing the rest again, and skipping stored events", f.Path, f.Unit, sound.Line)
-			err = im.readFile(f, stored)
-		}
-		if err != nil {
+		if err := im.readFile(f, stored); err != nil {
 			return nil, im.explainFileError(err)
 		}
 	}
@@ -68,7 +57,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 	if im.hasNothingNew() {
 		im.notef("firn: %s is already imported: %s of %d %ss; use --again to reread it", f.Path, count(im.progress.Events, "event"), im.progress.Line, f.Unit)
 	}
-	return im.report("import the corrected file with the same flags; rows that are stored and unchanged are not stored again")
+	return im.report()
 }
 
 // prepare reads a file ahead, and returns the numbers of its records that are stored. own is this
@@ -86,7 +75,14 @@ func (im *importer) prepare(f *File, own *progress) (stored bitset, _ error) {
 	}
 	im.unit = f.Unit
 	if !f.Once && !im.progress.Done { // what a named file has gained is new
-		stored, err = im.findStored(f, own)
+		if stored, err = im.findStored(f, own); err != nil {
+			return nil, err
+		}
+	}
+	if f.Once {
+		im.order, err = im.newOrder()
+	} else {
+		err = im.checkFileOrder(f, &stored)
 	}
 	if err != nil {
 		return nil, err
@@ -118,10 +114,10 @@ func (im *importer) readFile(f *File, stored bitset) error {
 	err := im.takeRecords(f, stored)
 	switch err.(type) {
 	case nil:
-		if im.unread == 0 && !im.hasNothingNew() {
+		if !im.hasNothingNew() {
 			return im.flush(im.read, im.read.Held == 0)
 		}
-	case strictStop, readError:
+	case invalidRecord, readError:
 		if err := im.flushPending(); err != nil {
 			return err
 		}
@@ -130,39 +126,43 @@ func (im *importer) readFile(f *File, stored bitset) error {
 }
 
 func (im *importer) takeRecords(f *File, stored bitset) error {
-	times := streamTimes{}
-	same := newRecogniser(&im.first)
-	for e, err := range f.Events {
+	events, isChecked := f.Events, false
+	if !f.Once {
+		events = readAhead(events)
+	}
+	for e, err := range events {
 		if im.ctx.Err() != nil {
 			return im.ctx.Err()
 		}
 		if err != nil {
 			return readError{err}
 		}
-		if err := same.pass(e.Number, im.read.Sum); err != nil {
-			return err
+		if !isChecked && e.Number > im.first.Line {
+			if err := im.checkSameFile(); err != nil {
+				return err
+			}
+			isChecked = true
 		}
 		im.Progress(f.Progress())
 		e.Identity.Stored = stored.has(e.Number)
-		times.check(e)
 		im.read.Line = e.Number - 1
 		if err := im.arrive(mark{Line: e.Number, Sum: sumWith(im.read.Sum, e.Text)}, e); err != nil {
 			return err
 		}
 	}
-	return same.finish(im.read.Sum)
+	if isChecked {
+		return nil
+	}
+	return im.checkSameFile()
 }
 
 func (im *importer) explainFileError(err error) error {
 	name, at := im.result.Name, im.progress.Line
-	switch err.(type) {
-	case readError:
+	if _, isUnreadable := err.(readError); isUnreadable {
 		if !im.DryRun {
 			err = fmt.Errorf("%w; the %ss up to %d are imported", err, im.unit, at)
 		}
 		return fmt.Errorf("%s cannot be read after %s %d: %w", im.input, im.unit, im.read.Line, err)
-	case *correctedFile:
-		return firn.Errorf(firn.ErrConflict, "the import %s is at %s %d, with %[2]ss missing, but this input differs before that point; use --again to import a corrected file from the beginning, skipping stored events", name, im.unit, at)
 	}
 	if errors.Is(err, errOtherFile) {
 		differs := "begins differently"
@@ -173,19 +173,4 @@ func (im *importer) explainFileError(err error) error {
 			name, textfile.ShownPath(im.progress.File), at, im.unit, textfile.ShownPath(im.input), differs)
 	}
 	return im.stopped(err)
-}
-
-// streamTimes has the time of the last event that was read of each stream, in microseconds.
-type streamTimes map[string]int64
-
-// check warns if only the file's order says where an event belongs, and its time says otherwise.
-func (last streamTimes) check(e *Event) {
-	if e.Err != nil || e.Time.IsZero() || e.Version.Column != "" {
-		return
-	}
-	micros := e.Time.UnixMicro()
-	if before, ok := last[e.Stream]; ok && micros < before {
-		e.Warnings = append(e.Warnings, "the event is older than the one before it in its stream, and is stored after it, in the file's order")
-	}
-	last[strings.Clone(e.Stream)] = micros
 }

@@ -60,7 +60,7 @@ func FromSource(ctx context.Context, db Store, source Source, o Options) (*Resul
 func (c *copier) follow(ctx context.Context) error {
 	c.notef("firn: caught up with %s at %s, and following; to cut over, stop its writers, then press Ctrl-C or send SIGTERM", c.input, count(c.progress.Events, "event"))
 	waiting := map[string]time.Time{}
-	for c.unread == 0 && sleep.For(ctx, pollInterval) == nil {
+	for sleep.For(ctx, pollInterval) == nil {
 		if err := c.catchUp(ctx); err != nil && !errors.Is(err, context.Canceled) {
 			return err
 		}

@@ -22,12 +22,13 @@ type Options struct {
 	Batch   int    // events in one append, 1 to BatchMax
 	Timeout time.Duration
 
-	Strict         bool // stop at the first wrong record
 	Again          bool // ignore the stored progress
 	KeepTime       bool
 	Follow         bool // see FromSource
 	DryRun         bool
 	AllowGaps      bool
+	AllowOlder     bool // an event may follow a newer one of its stream
+	KeepOrder      bool // likewise, but only one of the same file
 	IgnoreVersions bool
 	Similar        string // what becomes of a file's rows that may be stored: SkipSimilar, AppendSimilar; "": the import stops
 
@@ -52,12 +53,10 @@ type importer struct {
 	expect   firn.Expectation // of that stream
 	first    progress         // when this run began
 	progress progress
-	blocked  map[string]bool // streams whose further events are left out
-	unsaved  []string        // those of them that the stored progress does not name yet
 
 	batch    batch
 	clock    clock
-	order    order
+	order    *order // checks each batch; nil: the input was checked ahead, or need not be
 	old      oldEvents
 	versions map[string]lastVersion
 	renamed  map[string]string // the earlier names of streams
@@ -65,10 +64,8 @@ type importer struct {
 	lost     int  // events that an earlier run held back, and this one has not found yet
 	heldBack int  // events that were taken later than they were read
 	read     mark // after the last record that was read
-	unread   int  // records since one whose stream is not known
 
 	result    Result
-	wrong     int // records in this run
 	skipped   tallies
 	warnings  tallies
 	noted     map[string]bool // the Notes of events that were shown
@@ -79,7 +76,6 @@ func newImporter(ctx context.Context, db Store, o Options, name, input, unit str
 	return &importer{
 		Options: o, ctx: ctx, db: db, input: input, unit: unit, began: o.Now(),
 		stream:   firn.ImportStreamPrefix + name,
-		blocked:  map[string]bool{},
 		noted:    map[string]bool{},
 		clock:    clock{keeping: o.KeepTime},
 		versions: map[string]lastVersion{},
@@ -104,30 +100,19 @@ func (im *importer) take(before mark, e *Event) error {
 		return err
 	}
 	if e.Err != nil {
-		why := e.Err
-		if im.unread == 0 && e.Stream == "" && !im.Strict {
-			why = fmt.Errorf("%w; its stream is unknown, so nothing after it is imported", why)
-		}
-		if err := im.refuse(im.read.Line, e.Place, why); err != nil {
-			return err
-		}
+		return im.refuse(e.Place, e.Err)
 	}
-	if im.unread > 0 || e.Stream == "" {
-		if im.unread++; im.unread > 1 || before.Line <= im.progress.Line && len(im.batch.entries) == 0 {
-			return nil
-		}
-		return im.flush(before, false)
+	im.advise(e)
+	next := entry{
+		mark: im.read, place: e.Place, stream: e.Stream, draft: e.Draft, old: e.Identity.Stored, redelivered: e.Identity.Redelivered,
+		revision: im.revisionOf(e), compacted: e.Version.Compacted, standIn: e.StandsFor != "", mayCollide: im.mayCollide(e, isFirstOfStream),
 	}
-	next := entry{mark: im.read, place: e.Place, stream: e.Stream, wrong: e.Err != nil}
-	if !next.wrong {
-		im.advise(e)
-		next.draft, next.old, next.redelivered = e.Draft, e.Identity.Stored, e.Identity.Redelivered
-		next.time, next.late = im.clock.timeFor(e, im.Now())
-		next.revision, next.compacted, next.standIn = im.revisionOf(e), e.Version.Compacted, e.StandsFor != ""
-		next.mayCollide = im.mayCollide(e, isFirstOfStream)
-		if next.standIn {
-			im.skipped.add(e.StandsFor, e.Place)
-		}
+	next.time, next.late = im.clock.timeFor(e, im.Now())
+	if im.order != nil {
+		next.event = e
+	}
+	if next.standIn {
+		im.skipped.add(e.StandsFor, e.Place)
 	}
 	if !im.batch.fits(&next, im.batchEvents()) {
 		if err := im.flush(before, false); err != nil {

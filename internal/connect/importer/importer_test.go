@@ -3,6 +3,7 @@
 package importer_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -15,7 +16,8 @@ import (
 	"github.com/firndb/firn/internal/connect/importer/importtest"
 )
 
-// run imports a text, and returns the result with the notes and the error.
+// run imports a text, and returns the result with the notes and the error. An import that stops has
+// an empty result.
 func run(t *testing.T, db importer.Store, text string, change func(*importer.Options)) (*importer.Result, string) {
 	t.Helper()
 	f, err := file.Open(t.Context(), file.Options{Path: "-", Stdin: strings.NewReader(text)})
@@ -27,10 +29,7 @@ func run(t *testing.T, db importer.Store, text string, change func(*importer.Opt
 	o := importtest.Options(func(line string) { notes += line + "\n" })
 	change(&o)
 	r, err := importer.FromFile(t.Context(), db, &f.File, o)
-	if r == nil {
-		t.Fatal(err)
-	}
-	return r, fmt.Sprint(notes, err)
+	return cmp.Or(r, &importer.Result{}), fmt.Sprint(notes, err)
 }
 
 func plain(*importer.Options)      {}
@@ -57,14 +56,14 @@ func TestDryRunForetellsTheImport(t *testing.T) {
 	if after, _, _ := db.Head(t.Context(), firn.Consistency{}); after != before {
 		t.Errorf("the head moved from %d to %d", before, after)
 	}
-	if strings.Count(notes, ": would store: ") != 5 || strings.Count(notes, ": would refuse: ") != 5 {
+	if strings.Count(notes, ": would store: ") != 5 || strings.Count(notes, ": would refuse: ") != 9 {
 		t.Error(notes)
 	}
-	real, _ := run(t, db, text, plain)
-	for _, r := range []*importer.Result{dry, real} {
-		if r.Appended != 7 || r.AlreadyStored != 3 || r.Refused != 9 {
-			t.Errorf("%d appended, %d stored already, %d refused", r.Appended, r.AlreadyStored, r.Refused)
-		}
+	if dry.Appended != 7 || dry.AlreadyStored != 3 || dry.Refused != 9 {
+		t.Errorf("%d appended, %d stored already, %d refused", dry.Appended, dry.AlreadyStored, dry.Refused)
+	}
+	if _, notes := run(t, db, text, plain); !strings.HasPrefix(notes[strings.LastIndex(notes, "\n")+1:], "-:13: ") || len(importtest.Events(t, db)) != 10 {
+		t.Errorf("%s%s", importtest.Listing(t, db), notes)
 	}
 }
 
@@ -83,7 +82,7 @@ func TestTimesOfRowsMayGoBack(t *testing.T) {
 	db, text := importtest.NewStore(), "stream,type,data,time\n"
 	for _, year := range []int{2001, 2003, 2001, 2999, 2004} { // the file grows, so each is a new run
 		text += fmt.Sprintf("a-1,T,1,%d-01-01T00:00:00Z\n", year)
-		run(t, db, text, func(o *importer.Options) { o.KeepTime, o.Name = true, "growing" })
+		run(t, db, text, func(o *importer.Options) { o.KeepTime, o.AllowOlder, o.Name = true, true, "growing" })
 	}
 	got := ""
 	for _, e := range importtest.Events(t, db) {
@@ -95,7 +94,7 @@ func TestTimesOfRowsMayGoBack(t *testing.T) {
 }
 
 func TestAdviceWhenTimesCannotBeKept(t *testing.T) {
-	const event = `{"specversion":"1.0","source":"s","subject":"a-1","type":"T","id":"%d","time":"%[1]d-01-01T00:00:00Z"}` + "\n"
+	const event = `{"specversion":"1.0","source":"s","subject":"a-%d","type":"T","id":"%[1]d","time":"%[1]d-01-01T00:00:00Z"}` + "\n"
 	db := importtest.NewStore()
 	if r, notes := run(t, db, fmt.Sprintf(event, 2000)+fmt.Sprintf(event, 2002)+fmt.Sprintf(event, 2001), keepTime); r.OwnTime != 2 || strings.Contains(notes, "new store") {
 		t.Errorf("the file goes back in time: %s", notes)
@@ -130,7 +129,7 @@ func TestCorrectedFileBeyondTheWindowOfIDs(t *testing.T) {
 	text := rows("a-1", 0, 30) + rows("b-1", 0, 33) + rows("c-1", 0, 30)
 	small := func(o *importer.Options) { o.Batch = 16 }
 	run(t, db, strings.Replace(text, "b-1,0,T,0", "b-1,0,T,{", 1), small)
-	if r, notes := run(t, db, text, small); r.Appended != 33 || r.AlreadyStored != 60 {
+	if r, notes := run(t, db, text, small); r.Appended != 63 || r.AlreadyStored != 30 {
 		t.Errorf("%d appended, %d stored already: %s", r.Appended, r.AlreadyStored, notes)
 	}
 }

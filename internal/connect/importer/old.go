@@ -37,7 +37,7 @@ func (im *importer) markOld(entries []entry) error {
 func (im *importer) lookUp(entries []entry, stride int) error {
 	for i := 0; i < len(entries); i += stride {
 		e := &entries[i]
-		if e.wrong {
+		if e.old {
 			continue
 		}
 		err := im.retry(func(ctx context.Context) error {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -107,9 +108,7 @@ func (o *overlap) compare(f *File) error {
 	marks := map[int][]*earlierImport{} // by the lines at which their sums are known
 	for i := range o.earlier {
 		p := &o.earlier[i]
-		if marks[p.Line] = append(marks[p.Line], p); p.Sound != nil {
-			marks[p.Sound.Line] = append(marks[p.Sound.Line], p)
-		}
+		marks[p.Line] = append(marks[p.Line], p)
 		if f.SHA256 != "" && strings.HasPrefix(p.name, f.SHA256) {
 			p.shared = p.Events
 		}
@@ -119,25 +118,48 @@ func (o *overlap) compare(f *File) error {
 			return o.im.ctx.Err()
 		}
 		o.read = mark{Line: e.Number, Sum: sumWith(o.read.Sum, e.Text)}
-		for _, p := range marks[e.Number] {
-			p.passed(o.read)
-		}
-		if e.Err != nil || e.Skip != "" {
-			continue
-		}
-		if id := &e.Identity; !id.Derived && !id.InTable && id.FormerStream == "" {
-			o.withID++
-			continue
-		}
-		if err := o.judge(e); errors.Is(err, firn.ErrForbidden) {
-			if e.Identity.Derived {
-				o.unreadable.add(e.Place)
-			}
-		} else if err != nil {
+		if err := o.take(e); err != nil {
 			return err
+		}
+		for _, p := range marks[e.Number] {
+			if bytes.Equal(o.read.Sum, p.Sum) {
+				o.passed(p)
+			}
 		}
 	}
 	return nil
+}
+
+func (o *overlap) take(e *Event) error {
+	if e.Err != nil || e.Skip != "" {
+		return nil
+	}
+	if id := &e.Identity; !id.Derived && !id.InTable && id.FormerStream == "" {
+		o.withID++
+		return nil
+	}
+	err := o.judge(e)
+	if !errors.Is(err, firn.ErrForbidden) {
+		return err
+	}
+	if e.Identity.Derived {
+		o.unreadable.add(e.Place)
+	}
+	return nil
+}
+
+// passed notes that the file is, up to here, the one that an import has read. If that import
+// stopped here, this is its corrected file, and no doubt is left about the records so far.
+func (o *overlap) passed(p *earlierImport) {
+	p.shared = p.Events
+	if !p.stoppedBeforeEnd() || o.readOtherwise(*p) || o.im.Again {
+		return
+	}
+	for number := range p.Line {
+		o.stored.add(number + 1)
+	}
+	o.found, o.withID = p.Events, 0
+	o.echoes, o.similar, o.misplaced, o.unreadable = nil, tally{}, tally{}, tally{}
 }
 
 // judge counts a row as found, as similar or as an echo, unless it is new.

@@ -55,7 +55,7 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 	var group errgroup.Group
 	group.SetLimit(lookUpsMax)
 	for i := range entries {
-		if e := &entries[i]; e.mayCollide && !e.wrong && !im.blocked[e.stream] {
+		if e := &entries[i]; e.mayCollide {
 			group.Go(func() (err error) {
 				if places[i], err = im.placeOf(e); errors.Is(err, firn.ErrForbidden) && !(im.isLive && im.Again) {
 					return nil // a user may append without reading
@@ -67,7 +67,6 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 	if err := group.Wait(); err != nil {
 		return 0, fmt.Errorf("looking for already stored events: %w", err)
 	}
-	refused := map[string]bool{}
 	for i := range entries {
 		e, p := &entries[i], &places[i]
 		e.old = e.old || p.isStored || p.elsewhere != ""
@@ -77,12 +76,11 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 		if p.elsewhere != "" && e.revision >= 0 {
 			im.renamed[e.stream] = p.elsewhere
 		}
-		if split := im.wouldSplit(e.stream); split != nil && !e.old && !e.wrong {
+		if split := im.wouldSplit(e.stream); split != nil && !e.old {
 			p.refusal = split
 		}
-		if p.refusal != nil && !refused[e.stream] && !im.blocked[e.stream] {
-			refused[e.stream], e.wrong = true, true
-			if err := im.refuse(e.mark.Line, e.place, p.refusal); err != nil {
+		if e.wrong = p.refusal != nil; e.wrong {
+			if err := im.refuse(e.place, p.refusal); err != nil {
 				return i, err
 			}
 		}

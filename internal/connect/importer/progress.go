@@ -19,17 +19,15 @@ type progress struct {
 	File    string `json:"file"`
 	Line    int    `json:"line"`    // all records up to this number are dealt with
 	Events  int    `json:"events"`  // that they held
-	Refused int    `json:"refused"` // records left out
+	Refused int    `json:"refused"` // records that a release before 0.7 has left out
 	Done    bool   `json:"done"`    // the file ended here
 
-	Sum     []byte   `json:"sum,omitempty"`      // of the records up to Line
-	Sound   *mark    `json:"sound,omitempty"`    // before the first record left out
-	LeftOut []string `json:"left_out,omitempty"` // streams whose events are left out from this step on
-	Anew    bool     `json:"anew,omitempty"`     // ignore what earlier steps left out
-	Cursor  string   `json:"cursor,omitempty"`   // where a Source continues
-	Mapping string   `json:"mapping,omitempty"`  // see Options
-	Dated   bool     `json:"dated,omitempty"`    // this step was recorded under the source's times
-	Rules   int      `json:"rules,omitempty"`    // see currentRules
+	Sum     []byte `json:"sum,omitempty"`     // of the records up to Line
+	Anew    bool   `json:"anew,omitempty"`    // the import has started again
+	Cursor  string `json:"cursor,omitempty"`  // where a Source continues
+	Mapping string `json:"mapping,omitempty"` // see Options
+	Dated   bool   `json:"dated,omitempty"`   // this step was recorded under the source's times
+	Rules   int    `json:"rules,omitempty"`   // see currentRules
 
 	Held     int  `json:"held,omitempty"`     // see mark
 	Overlaps bool `json:"overlaps,omitempty"` // the store had events when the import began; see findOverlap
@@ -97,6 +95,9 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 	if own.hasOldRules() && !isFinished {
 		return own.errOldRules()
 	}
+	// The progress does not say which records were left out or held back, and a correction of the
+	// file can change the latter.
+	im.Again = im.Again || own.Refused > 0 || own.Held > 0 && own.Cursor == "" && im.Name != ""
 	im.progress.Rules, im.progress.Anew = currentRules, false
 	if im.expect != firn.None && !im.Again {
 		if im.first = im.progress; im.progress.Mapping != im.Mapping && im.progress.Line > 0 {
@@ -106,7 +107,8 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 		im.progress.Mapping = im.Mapping
 		return check(nil)
 	}
-	im.restart(progress{File: file, Anew: im.Again})
+	im.progress = progress{File: file, Anew: im.Again, Mapping: im.Mapping, Rules: currentRules}
+	im.first, im.clock = im.progress, clock{keeping: im.KeepTime, head: im.clock.head}
 	if err := check(&own); err != nil {
 		return err
 	}
@@ -118,16 +120,6 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 		return firn.Errorf(firn.ErrInvalid, "the store refused %s as the name for this import's progress; use a shorter --name: %v", im.stream, err)
 	}
 	return err
-}
-
-// restart forgets what earlier runs did after p.
-func (im *importer) restart(p progress) {
-	p.Mapping, p.Rules = im.Mapping, currentRules
-	im.first, im.progress, im.read = p, p, mark{}
-	im.clock = clock{keeping: im.KeepTime, head: im.clock.head}
-	im.skipped, im.warnings = nil, nil
-	clear(im.blocked)
-	clear(im.versions)
 }
 
 // readState reads the store's head and the import's progress.
@@ -142,33 +134,21 @@ func (im *importer) readState(ctx context.Context) error {
 	return im.readProgress(ctx)
 }
 
-// readProgress reads the last step, and the steps before it as far back as records are missing:
-// each names the streams that it blocked.
+// readProgress reads the last step.
 func (im *importer) readProgress(ctx context.Context) error {
 	im.expect = firn.None
-	for e, err := range im.db.Read(ctx, firn.Query{Stream: im.stream, Backwards: true, Raw: true}) {
+	for e, err := range im.db.Read(ctx, firn.Query{Stream: im.stream, Backwards: true, Limit: 1, Raw: true}) {
 		if errors.Is(err, firn.ErrNotFound) {
 			return nil
 		}
-		var p progress
 		if err == nil {
-			err = json.Unmarshal(e.Data, &p)
+			err = json.Unmarshal(e.Data, &im.progress)
 		}
 		if err != nil {
 			return err
 		}
-		if im.expect == firn.None {
-			im.expect, im.progress = firn.At(e.Revision), p
-			im.progress.LeftOut = nil
-			if p.Dated {
-				im.clock.stored, im.clock.latest = e.Time, e.Time
-			}
-		}
-		for _, stream := range p.LeftOut {
-			im.blocked[stream] = true
-		}
-		if p.Refused == 0 || p.Anew {
-			break
+		if im.expect = firn.At(e.Revision); im.progress.Dated {
+			im.clock.stored, im.clock.latest = e.Time, e.Time
 		}
 	}
 	return nil

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	wrongShown  = 10 // wrong records that an import names
-	sampleCount = 5  // events of each kind that a dry run names
+	wrongShown  = 10 // invalid records or differing streams that an import names
+	sampleCount = 5  // events that a dry run shows
 )
 
 // Result says what an import did, or in a dry run would do.
@@ -19,9 +19,10 @@ type Result struct {
 	Name string
 
 	// Since the beginning of the input:
-	Lines, Events, Refused int
+	Lines, Events int
 	// In this run:
 	Appended, AlreadyStored, OwnTime int
+	Refused                          int // invalid records; only a dry run gets past one
 
 	samples []entry // the first events that were appended
 }
@@ -47,13 +48,17 @@ type DeadEnd struct{ Err error }
 func (d DeadEnd) Error() string { return d.Err.Error() }
 func (d DeadEnd) Unwrap() error { return d.Err }
 
-// strictStop ends a strict import. It is the number of the wrong record.
-type strictStop int
+// invalidRecord stops an import.
+type invalidRecord struct {
+	place string
+	why   error
+}
 
-func (s strictStop) Error() string { return fmt.Sprintf("record %d is invalid", int(s)) }
+func (r invalidRecord) Error() string { return fmt.Sprintf("%s: %v", r.place, r.why) }
 
-// refuse reports a record that cannot be imported.
-func (im *importer) refuse(number int, place string, why error) error {
+// refuse returns the error for a record that cannot be imported. A dry run only reports it, so that
+// all of them can be corrected at once.
+func (im *importer) refuse(place string, why error) error {
 	if c, ok := errors.AsType[*firn.ConstraintError](why); ok { // its own text speaks of a whole append
 		_, cause, _ := strings.Cut(why.Error(), c.Error())
 		switch {
@@ -66,62 +71,40 @@ func (im *importer) refuse(number int, place string, why error) error {
 		}
 		why = fmt.Errorf("%s refuses the event, for stream %q%s", c.Refuser(), c.Stream, cause)
 	}
-	if im.wrong++; im.wrong <= im.wrongShown() {
-		if im.DryRun {
-			place += ": would refuse"
-		}
-		im.notef("%s: %v", place, why)
+	if !im.DryRun {
+		return invalidRecord{place, why}
 	}
-	if im.Strict {
-		return strictStop(number)
+	if im.result.Refused++; im.result.Refused <= wrongShown {
+		im.notef("%s: would refuse: %v", place, why)
 	}
 	return nil
 }
 
-func (im *importer) wrongShown() int {
-	if im.DryRun {
-		return sampleCount
-	}
-	return wrongShown
-}
-
 // stopped returns the error for an import that ends early because of err.
 func (im *importer) stopped(err error) error {
-	wrong, isStrict := err.(strictStop)
+	_, isInvalid := errors.AsType[invalidRecord](err)
 	_, isDeadEnd := errors.AsType[DeadEnd](err)
 	switch {
 	case im.DryRun:
 		return fmt.Errorf("the dry run stopped: %w", err)
 	case isDeadEnd:
 		return err
-	case isStrict:
-		return fmt.Errorf("stopped at %s %d, which is invalid; the %[1]ss up to %[3]d are imported", im.unit, int(wrong), im.progress.Line)
+	case isInvalid:
+		return fmt.Errorf("%w; the import stopped at this %s, after storing %s. Correct or delete it, and run the same command again to resume",
+			err, im.unit, count(im.progress.Events, "event"))
 	}
 	return Stopped{fmt.Sprintf("stopped after %s %d", im.unit, im.progress.Line), err}
 }
 
-// report returns the result, and an error if records are missing. remedy says how to get them.
-func (im *importer) report(remedy string) (*Result, error) {
+// report returns the result, and an error if a dry run has found invalid records.
+func (im *importer) report() (*Result, error) {
 	r := &im.result
-	r.Lines, r.Events = max(im.read.Line, im.progress.Line), im.progress.Events
-	r.Refused, r.OwnTime = im.progress.Refused+im.unread+im.queues.held, im.clock.own
+	r.Lines, r.Events, r.OwnTime = max(im.read.Line, im.progress.Line), im.progress.Events, im.clock.own
 	im.noteOutcome()
-	if r.Refused == 0 {
-		return r, nil
+	if r.Refused > 0 {
+		return r, fmt.Errorf("the import would stop at the first of %s", count(r.Refused, "invalid "+im.unit))
 	}
-	which := "each is listed above"
-	switch {
-	case im.wrong == 0:
-		which = "in an earlier run they were invalid, or followed an invalid one in their stream; --again lists them"
-	case im.wrong > im.wrongShown():
-		which = fmt.Sprintf("%d are invalid, of which the first %d are listed above", im.wrong, im.wrongShown())
-	case im.wrong < r.Refused:
-		which = count(im.wrong, "invalid "+im.unit) + ", listed above, and what follows"
-	}
-	if im.DryRun {
-		return r, fmt.Errorf("%s of %d would not be imported: %s", count(r.Refused, im.unit), r.Lines, which)
-	}
-	return r, fmt.Errorf("%s of %d not imported: %s; %s", count(r.Refused, im.unit), r.Lines, which, remedy)
+	return r, nil
 }
 
 // noteOutcome shows what the numbers of the result do not say.
@@ -138,9 +121,6 @@ func (im *importer) noteOutcome() {
 	}
 	if im.clock.late > 0 {
 		im.notef("firn: %s out of time order: each gets the time of the event before it, and keeps its own as occurred", count(im.clock.late, "event"))
-	}
-	if im.order.broken != "" {
-		im.notef("firn: the stream %q, and maybe others, is not in the file's order: later events of it were stored before this import, and earlier ones were appended after them", im.order.broken)
 	}
 }
 

@@ -35,7 +35,8 @@ func (im *importer) arrive(at mark, e *Event) error {
 			return err
 		}
 	}
-	if im.read = at; !isQueued {
+	stopsImport := e.Err != nil && !im.DryRun
+	if im.read = at; !isQueued || stopsImport {
 		return im.takeUnlessTaken(before, e)
 	}
 	isFirst, err := im.queues.hold(e)

@@ -89,11 +89,20 @@ func TestHeldEventsSurviveAnInterruption(t *testing.T) {
 func TestACorrectedRowReleasesItsSuccessors(t *testing.T) {
 	db, text := importtest.NewStore(), table("b0 a1 b1 a0 b2")
 	named := func(o *importer.Options) { o.Name = "feed" }
-	if r, notes := run(t, db, strings.Replace(text, "a0,1", "a0,{", 1), named); r.Refused != 2 {
+	if r, notes := run(t, db, strings.Replace(text, "a0,1", "a0,{", 1), named); typesOf(t, db) != "b0 b1" {
 		t.Errorf("%+v\n%s", r, notes)
 	}
-	if r, notes := run(t, db, text, named); typesOf(t, db) != "b0 b1 b2 a0 a1" || r.Events != 5 {
+	if r, notes := run(t, db, text, named); typesOf(t, db) != "b0 b1 a0 a1 b2" || r.Events != 5 {
 		t.Errorf("%s, %+v\n%s", typesOf(t, db), r, notes)
+	}
+}
+
+func TestADeletedRowReleasesItsSuccessors(t *testing.T) {
+	db := importtest.NewStore()
+	named := func(o *importer.Options) { o.Name, o.AllowGaps = "feed", true }
+	run(t, db, strings.Replace(table("b0 a1 b1 a0 b2"), "a0,1", "a0,{", 1), named)
+	if _, notes := run(t, db, table("b0 a1 b1 b2"), named); typesOf(t, db) != "b0 b1 a1 b2" {
+		t.Errorf("%s\n%s", typesOf(t, db), notes)
 	}
 }
 

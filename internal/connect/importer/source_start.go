@@ -24,6 +24,10 @@ func (c *copier) start(ctx context.Context, own *progress) error {
 	if err := c.findOverlap(); err != nil {
 		return err
 	}
+	var err error
+	if c.order, err = c.newOrder(); err != nil {
+		return err
+	}
 	if own != nil && own.Dated && c.KeepTime {
 		if err := c.resumeClock(); err != nil {
 			return err

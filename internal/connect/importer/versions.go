@@ -24,7 +24,7 @@ func (im *importer) checkVersion(e *Event) (err error) {
 	last, seen := im.versions[e.Stream]
 	seen = seen && !last.isStored
 	switch {
-	case last.broken, im.blocked[e.Stream]:
+	case last.broken:
 		return nil
 	case e.Err != nil, v.Column == "", im.IgnoreVersions:
 	case seen && v.Number == last.number && e.Draft.ID == last.id: // the same event twice
@@ -48,7 +48,7 @@ func (im *importer) gapBefore(e *Event) (gap, err error) {
 	v := &e.Version
 	last, seen := im.versions[e.Stream]
 	mayHaveGaps := im.AllowGaps || im.IgnoreVersions || v.Sparse || v.Compacted
-	if mayHaveGaps || last.broken || im.blocked[e.Stream] || v.Number <= v.First {
+	if mayHaveGaps || last.broken || v.Number <= v.First {
 		return nil, nil
 	}
 	if !seen {

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -224,6 +225,9 @@ func changeView(e *engine.Engine, id firn.ID, name string, text []byte, rebuild 
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition names the view %q, but the request names %q; the names must match", d.Name, name)
 	}
 	before, _ := e.Definition(command.ClassView, name)
+	if err := times.CheckRetention(d.RetentionText); err != nil && string(text) != bodyOf(&before).Source { // a stored one keeps working
+		return nil, firn.Errorf(firn.ErrInvalid, "history: %v", err)
+	}
 	body := source{Source: string(text), Rebuild: bodyOf(&before).Rebuild}
 	if !d.Inherited {
 		body.Numbers = firn.DecimalNumbers

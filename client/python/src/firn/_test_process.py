@@ -77,8 +77,11 @@ def firn_up(
 ) -> Iterator[Started]:
     if isinstance(args, str):
         raise TypeError(f"args is the string {args!r}; give a list of flags")
-    flags = ["--temp", f"--nodes={nodes}", "--kurrentdb-port=0", *(["--test-clock"] if test_clock else [])]
-    command = [binary(), "up", *flags, "--port=0", *args, "--output=json"]
+    flags = [*args, *([f"--nodes={nodes}"] if nodes != 1 else []), *(["--test-clock"] if test_clock else [])]
+    given = {flag.partition("=")[0] for flag in flags}
+    defaults = {"--nodes": 1, "--port": 0, "--kurrentdb-port": 0}
+    flags += [f"{name}={value}" for name, value in defaults.items() if name not in given]
+    command = [binary(), "up", "--temp", *flags, "--output=json"]
     with _temporary_log() as log, _running(command, log.writer) as process:
         if not _becomes_ready(process, log):
             raise RuntimeError(f"firn up did not start:\n{log.text()}")

@@ -24,7 +24,10 @@ const startPollMs = 10;
 
 /** Runs `firn up --temp` on free ports. */
 export async function firnUp(binary: string, flags: readonly string[]): Promise<Running> {
-  const args = ["up", "--temp", "--port=0", "--kurrentdb-port=0", ...flags, "--output=json"];
+  const given = new Set(flags.map((flag) => flag.split("=")[0]));
+  const defaults = ["--nodes=1", "--port=0", "--kurrentdb-port=0"];
+  const missing = defaults.filter((flag) => !given.has(flag.split("=")[0]));
+  const args = ["up", "--temp", ...missing, ...flags, "--output=json"];
   // One file keeps the order of both outputs, so the addresses are complete when it is ready.
   const path = join(tmpdir(), `firn-log-${randomUUID()}`);
   const log = await open(path, "ax+", 0o600);

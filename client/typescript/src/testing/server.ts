@@ -48,11 +48,8 @@ export async function startFirn<E extends EventShape = EventShape>(
   checkOptions("startFirn", options, known);
   const { binary = findBinary(), args = [], definitions, events } = options;
   const clock = options.testClock ? ["--test-clock"] : [];
-  const { nodes, stop } = await firnUp(binary, [
-    `--nodes=${options.nodes ?? 1}`,
-    ...clock,
-    ...args,
-  ]);
+  const count = options.nodes === undefined ? [] : [`--nodes=${options.nodes}`];
+  const { nodes, stop } = await firnUp(binary, [...count, ...clock, ...args]);
   try {
     const addresses = nodes.map((node) => `http://${node.http}`);
     const addr = nodes.map((node) => node.address).join(",");

@@ -1,6 +1,8 @@
 package flags
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -14,7 +16,7 @@ func AcceptDays(cmd *cobra.Command) {
 			if f.Value.Type() != "duration" {
 				return
 			}
-			f.Value = withDays{f.Value}
+			f.Value = withDays{f.Value, slices.Contains(retentions, f.Name)}
 			if f.DefValue == "0s" {
 				f.DefValue = "0" // which help leaves out, for a type that it does not know
 			}
@@ -22,9 +24,18 @@ func AcceptDays(cmd *cobra.Command) {
 	}
 }
 
-type withDays struct{ pflag.Value }
+// retentions are the flags that say how long data stays where it is.
+var retentions = []string{"bucket-keep", "bucket-provider-keeps", "archive-after"}
+
+type withDays struct {
+	pflag.Value
+	isRetention bool
+}
 
 func (v withDays) Set(text string) error {
+	if err := times.CheckRetention(text); err != nil && v.isRetention {
+		return err
+	}
 	if d, err := times.ParseSpan(text); err == nil {
 		text = d.String()
 	}

@@ -67,15 +67,14 @@ var (
 	hasCondition = regexp.MustCompile(`(?i)\b(where|on|having|matches)\b`)
 )
 
-// NullWarning returns a warning if the word null, which a script may have been given as a name or a
-// search, has become NULL in a statement that compares it and does not provide for that. Else it
-// returns "".
-func NullWarning(q *firn.SQLQuery) string {
+// CheckNull refuses the word null, which a script may have been given as a name or a search, if it
+// has become NULL in a statement that compares it and does not provide for that.
+func CheckNull(q *firn.SQLQuery) error {
 	hasNull := slices.Contains(q.Args, nil) || slices.Contains(slices.Collect(maps.Values(q.Named)), nil)
 	if !hasNull || mentionsNull.MatchString(q.SQL) || !hasCondition.MatchString(q.SQL) {
-		return ""
+		return nil
 	}
-	return `the argument null is passed as NULL, which matches nothing; for the text write '"null"', or test it with IS NULL`
+	return firn.Errorf(firn.ErrInvalid, `the argument null would be passed as NULL, which matches nothing; for the text write '"null"', or test it with IS NULL`)
 }
 
 // parseArg returns the value of a word that is JSON. Any other word is text. A number keeps its

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestNullWarning(t *testing.T) {
+func TestCheckNull(t *testing.T) {
 	for _, c := range []struct {
 		statement, arg string
 		warns          bool
@@ -19,7 +19,7 @@ func TestNullWarning(t *testing.T) {
 		{"SELECT ?", "null", false},
 	} {
 		q, err := new(SQL).Query(time.Time{}, c.statement, []string{c.arg})
-		if got := NullWarning(&q); err != nil || (got != "") != c.warns {
+		if got := CheckNull(&q); err != nil || (got != nil) != c.warns {
 			t.Errorf("%s with %s warns %q, %v", c.statement, c.arg, got, err)
 		}
 	}

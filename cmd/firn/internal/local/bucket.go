@@ -33,7 +33,7 @@ func CheckBucketFlags(f *pflag.FlagSet, c *server.Bucket) error {
 		return firn.Errorf(firn.ErrInvalid, "--bucket-keep %v is not valid; use a positive duration, such as 30d", c.Keep)
 	case f.Changed("bucket-key") && c.KeyFile == "":
 		return firn.Errorf(firn.ErrInvalid, "--bucket-key is empty; specify a file, or omit the flag to back up without encryption")
-	case c.ProviderKeeps != 0 && c.ProviderKeeps < time.Hour: // 6m is easily meant as months
+	case c.ProviderKeeps != 0 && c.ProviderKeeps < time.Hour:
 		return firn.Errorf(firn.ErrInvalid, "--bucket-provider-keeps %v is not valid; use 0, or at least an hour, such as 7d", c.ProviderKeeps)
 	case f.Changed("bucket-provider-keeps") && c.ProviderKeeps == 0:
 		c.ProviderKeeps = -1

@@ -29,7 +29,9 @@ spec:
                 - create
                 - /backups/firn
                 - --keep={{ int .Values.backup.keep }}
+                {{- if not (contains "--timeout" (join " " .Values.backup.extraArgs)) }}
                 - --timeout=1m
+                {{- end }}
                 {{- range .Values.backup.extraArgs }}
                 - {{ quote . }}
                 {{- end }}

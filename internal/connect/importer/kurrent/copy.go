@@ -17,7 +17,6 @@ import (
 
 const (
 	pageEvents = 1 << 14
-	leftOutMax = 100
 	skewMax    = time.Hour // a time further ahead is a mistake, which must not cost later events theirs
 )
 
@@ -116,17 +115,14 @@ func (r *run) take(ctx context.Context, e *event) error {
 		err = r.takePredecessors(ctx, e)
 		part, wrong = r.eventPart(e)
 	}
-	if err == nil && wrong != nil && !r.isLeftOut(stream) {
-		err = r.leaveOut(stream, e, wrong)
+	if err != nil {
+		return err
 	}
-	switch {
-	case err != nil:
-	case r.isLeftOut(stream):
-		r.progress.Refused++
-	default:
-		r.add(part, e)
+	if wrong != nil {
+		return r.stopBefore(ctx, e, wrong)
 	}
-	return err
+	r.add(part, e)
+	return nil
 }
 
 func (r *run) skipSystemEvent(ctx context.Context, stream string, e *event) error {
@@ -187,12 +183,10 @@ func (r *run) addPart(part wire.CopyPart) {
 	r.streams[part.Stream] = s
 }
 
-// leaveOut ends a stream before an event that no store of Firn can hold.
-func (r *run) leaveOut(stream string, e *event, why error) error {
-	if r.Strict || len(r.progress.LeftOut) == leftOutMax {
-		return fmt.Errorf("%.100q cannot be stored: %v; delete and scavenge it at the source", e, why)
+// stopBefore stores the batch, and ends the import at an event that no store of Firn can hold.
+func (r *run) stopBefore(ctx context.Context, e *event, why error) error {
+	if err := r.flush(ctx); err != nil {
+		return err
 	}
-	r.notef("%.100q and the rest of its stream are left out: %v", e, why)
-	r.progress.LeftOut = append(r.progress.LeftOut, stream)
-	return nil
+	return fmt.Errorf("%.100q cannot be stored: %s; delete and scavenge it at the source, and run the same command again to resume", e, why.Error())
 }

@@ -121,8 +121,8 @@ func TestFromOldServer(t *testing.T) {
 	// The second server's events are recorded today, so the expired one must be hidden.
 	other := startOldServer(t, "0@aged T", `0@$$aged $metadata {"$maxAge":3600}`, "0@long "+strings.Repeat("T", 300), "1@long T")
 	db.importFrom(ctx, other.host, nil).has("has a different log")
-	db.importFrom(ctx, other.host, func(o *Options) { o.Name, o.Strict = "other", true }).has(`"0@long" cannot be stored`, "time of the import")
-	db.importFrom(ctx, other.host, named("other")).has("error: 2 events left out")
+	db.importFrom(ctx, other.host, named("other")).has(`"0@long" cannot be stored`, "time of the import")
+	db.importFrom(ctx, other.host, named("other")).has(`"0@long" cannot be stored`, "to resume")
 	equal(t, must(db.Stream(ctx, "aged", firn.Point{})).Events, 0)
 
 	for stream, has := range map[string]string{"$settings": "an ACL", "$authorization-policy-settings": "access policies", "$policies": "access policies"} {

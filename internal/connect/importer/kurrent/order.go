@@ -123,15 +123,12 @@ func (r *run) takePredecessors(ctx context.Context, e *event) error {
 			return nil
 		case err != nil:
 			return err
-		case p.revision >= e.revision || r.isLeftOut(e.stream):
+		case p.revision >= e.revision:
 			continue
 		}
 		part, wrong := r.eventPart(p)
 		if wrong != nil {
-			if err := r.leaveOut(p.stream, p, wrong); err != nil {
-				return err
-			}
-			continue
+			return r.stopBefore(ctx, p, wrong)
 		}
 		p.position = e.position
 		r.add(part, p)

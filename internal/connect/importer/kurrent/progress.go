@@ -32,7 +32,7 @@ type progress struct {
 	Read        int      `json:"read"`
 	Events      int      `json:"events"`
 	Refused     int      `json:"refused,omitempty"`
-	LeftOut     []string `json:"left_out,omitempty"` // streams that end before an event that cannot be stored
+	LeftOut     []string `json:"left_out,omitempty"` // streams that a release before 0.7 has ended before an invalid event
 
 	Repeated  tally `json:"repeated,omitzero"`  // records that their stream does not show, and that are skipped
 	Reordered tally `json:"reordered,omitzero"` // events that are copied before their place in $all

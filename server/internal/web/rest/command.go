@@ -1,9 +1,9 @@
 package rest
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
@@ -17,12 +17,12 @@ func parseCommand(text []byte) (*firn.Command, error) {
 		return nil, nil
 	}
 	var fields struct {
-		ID, Target, Input firn.ID
-		Last              json.RawMessage
+		ID     firn.ID        `json:"id"`
+		Target firn.ID        `json:"target"`
+		Input  firn.ID        `json:"input"`
+		Last   jsontext.Value `json:"last"`
 	}
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&fields); err != nil {
+	if err := json.Unmarshal(text, &fields, json.RejectUnknownMembers(true)); err != nil {
 		return nil, invalid(`"command": %v; send an object with "id", "target", "input" and "last"`, err)
 	}
 	c := &firn.Command{ID: fields.ID, Target: fields.Target, Input: fields.Input}

@@ -3,11 +3,13 @@ package rest
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // List streams, sorted by name.
@@ -124,6 +126,15 @@ func getLimits(ctx context.Context, c *Call) (*jsonapi.Limits, error) {
 func setLimits(ctx context.Context, c *Call, l *jsonapi.Limits) (*jsonapi.Changed, error) {
 	if err := checkLimited(l); err != nil {
 		return nil, err
+	}
+	var written struct {
+		MaxAge string `json:"max_age"`
+	}
+	if err := json.Unmarshal(c.text(), &written); err != nil {
+		return nil, invalid("invalid body: %v", err)
+	}
+	if err := times.CheckRetention(written.MaxAge); err != nil {
+		return nil, invalid("max_age: %v", err)
 	}
 	limits := firn.Limits{Category: l.Category, MaxAge: time.Duration(l.MaxAge), MaxCount: l.MaxCount}
 	return c.change(ctx, cmp.Or(l.Stream, firn.CategoriesStream), jsonapi.Expectation{}, limits)

@@ -57,7 +57,13 @@ public final class FirnServer implements AutoCloseable {
    *     definitions
    */
   public static FirnServer start(Options options) {
-    var arguments = new ArrayList<>(List.of("up", "--temp", "--nodes=1", "--port=0"));
+    var arguments = new ArrayList<>(List.of("up", "--temp"));
+    for (String preset : List.of("--nodes=1", "--port=0")) {
+      String prefix = preset.substring(0, preset.indexOf('=') + 1);
+      if (options.flags.stream().noneMatch(flag -> (flag + "=").startsWith(prefix))) {
+        arguments.add(preset);
+      }
+    }
     arguments.addAll(options.flags);
     arguments.addAll(List.of("--stop-on-stdin-close", "--output=json"));
     Path binary = options.binary == null ? FirnBinary.find() : options.binary;
