@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// datedEvents returns a CloudEvent for each word of "a1@5 b2": a stream and an id, and a day.
-func datedEvents(words string) string {
+// eventsOnDays returns a CloudEvent for each word of "a1@5 b2": a stream and an id, and a day.
+func eventsOnDays(words string) string {
 	var text strings.Builder
 	for word := range strings.FieldsSeq(words) {
 		id, day, hasTime := strings.Cut(word, "@")
@@ -43,21 +43,21 @@ func TestImportKeepsTheOrderOfTimes(t *testing.T) {
 	} {
 		for _, flags := range [][]string{nil, {"--batch", "1"}, {"--name", "pipe"}} {
 			c := newCLI(t)
-			c.ok("import", file(t, datedEvents(test.first)))
+			c.ok("import", file(t, eventsOnDays(test.first)))
 			before, line := c.ok("read", "--all", "--system"), append([]string{"import", "-"}, flags...)
-			r := c.run(datedEvents(test.second), line...)
+			r := c.run(eventsOnDays(test.second), line...)
 			if test.refusal != "" {
 				isPipe := len(flags) > 0 && flags[0] == "--name"
 				if r.status != exitConflict || !strings.Contains(r.err, test.refusal) || !strings.Contains(r.err, "--allow-older") ||
 					c.order("a-1") == test.want || !isPipe && c.ok("read", "--all", "--system") != before {
 					t.Errorf("%s, %v: exit %d, a-1 is %q\n%s", test.name, flags, r.status, c.order("a-1"), r.err)
 				}
-				r = c.run(datedEvents(test.second), append(line, "--allow-older")...)
+				r = c.run(eventsOnDays(test.second), append(line, "--allow-older")...)
 			}
 			if r.status != exitDone || c.order("a-1") != test.want {
 				t.Errorf("%s, %v: exit %d, a-1 is %q\n%s", test.name, flags, r.status, c.order("a-1"), r.err)
 			}
-			if r := c.run(datedEvents(test.second), line...); r.status != exitDone || c.order("a-1") != test.want {
+			if r := c.run(eventsOnDays(test.second), line...); r.status != exitDone || c.order("a-1") != test.want {
 				t.Errorf("%s, %v, repeated: exit %d, a-1 is %q\n%s", test.name, flags, r.status, c.order("a-1"), r.err)
 			}
 		}
@@ -67,7 +67,7 @@ func TestImportKeepsTheOrderOfTimes(t *testing.T) {
 func TestImportAfterAnApplicationsEvent(t *testing.T) {
 	c := newCLI(t)
 	c.ok("append", "a-1", "--type", "Closed")
-	for _, text := range []string{datedEvents("a1@1"), "stream,type,time,data\na-1,T,2020-03-01T09:00Z,1\n", "stream,type,version,time,data\na-1,T,1,2020-03-01T09:00Z,1\n"} {
+	for _, text := range []string{eventsOnDays("a1@1"), "stream,type,time,data\na-1,T,2020-03-01T09:00Z,1\n", "stream,type,version,time,data\na-1,T,1,2020-03-01T09:00Z,1\n"} {
 		c.fails(exitConflict, `nothing was stored: this event of stream "a-1" is from 2020-03-01T09:00:00`, "import", file(t, text))
 	}
 	if got := c.streamsAndTypes(); got != "a-1:Closed" {

@@ -52,7 +52,7 @@ limit that you do not specify is left unchanged. To remove a limit, set it to no
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.category, "category", "", "show or set the retention policy of this category instead of a stream")
-	f.String("max-age", "", "maximum age of events, such as 36h or 30d, or none")
+	f.String("max-age", "", "maximum age of events, such as 6m0s, 36h or 30d, or none")
 	f.String("max-count", "", "maximum number of events per stream, or none; the oldest events expire first")
 	o.preview.add(f)
 	o.preview.addExamples(f)

@@ -173,7 +173,6 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 		"{group: g, from: end, category: order, types: [Paid, Unpaid, Go]}": "",
 		"{group: g, from: end, category: parcel, types: [Sent]}":            "",
 		"{limit: invoices, max_count: 5}":                                   `did you mean "invoice"?`,
-		"{limit: session, max_age: 6m}":                                     "max_age: 6m is 6 minutes",
 		"{limit: session, max_age: 360s}":                                   "",
 		`{role: r, allow: [read], deny: ["read:Invoice-"], force: true}`:    `did you mean "invoice-"?`,
 		"{type: Payd, category: order, schema: {type: object}}":             `did you mean "Paid"?`,
@@ -188,7 +187,20 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 	o.want(exitDone, `did you mean "Paid"?`, "group", "create", "g", "--category", "order", "--types", "Paied")
 	o.want(exitDone, `did you mean "Placed"?`, "group", "update", "g", "--types", "Paid,placed")
 	o.want(exitDone, `did you mean "invoice"?`, "limit", "--category", "invoices", "--max-count", "5")
-	o.want(exitDone, "6m is 6 minutes", "limit", "order-1", "--max-age", "6m")
+}
+
+func TestMinutesAreNoRetention(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	const advice, view = "for months write 180d, and for minutes 6m0s", "{view: v, category: a, on: {T: .n = 1}, columns: {n: integer}, history: %s}"
+	o.want(exitUsage, advice, "apply", definitions(t, "{limit: session, max_age: 6m}"))
+	o.want(exitUsage, advice, "view", "create", file(t, fmt.Sprintf(view, "6m")))
+	o.want(exitDone, "", "view", "create", file(t, fmt.Sprintf(view, "6m0s")))
+	o.want(exitDone, `"max_age":"6m0s"`, "limit", "--category", "session", "--max-age", "360s")
+	o.want(exitDone, "--max-age 6m0s", "limit", "--category", "session", "--max-age", "1h", "--dry-run")
+	exported := t.TempDir()
+	o.want(exitDone, "", "apply", "--export", exported)
+	o.want(exitDone, "", "apply", exported, "--dry-run", "--exit-code")
 }
 
 func TestASampleDoesNotPassForNoMistakes(t *testing.T) {

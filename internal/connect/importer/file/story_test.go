@@ -5,6 +5,7 @@ package file
 import (
 	"flag"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -61,10 +62,28 @@ func imported(t *testing.T, content string, args ...string) string {
 	f, err := Open(t.Context(), o)
 	if err == nil {
 		defer f.Close()
+		f.Events = withoutInvalid(f.Events, run.Note)
 		_, err = importer.FromFile(t.Context(), store, &f.File, run)
 	}
 	if err != nil {
 		run.Note(err.Error())
 	}
 	return out.String() + importtest.Listing(t, store)
+}
+
+// withoutInvalid reports each invalid record once and leaves it out, so that one story can show several.
+func withoutInvalid(events iter.Seq2[*importer.Event, error], note func(string)) iter.Seq2[*importer.Event, error] {
+	reported := 0
+	return func(yield func(*importer.Event, error) bool) {
+		for e, err := range events {
+			if err != nil || e.Err == nil {
+				if !yield(e, err) {
+					return
+				}
+			} else if e.Number > reported {
+				reported = e.Number
+				note(fmt.Sprintf("%s: %v", e.Place, e.Err))
+			}
+		}
+	}
 }

@@ -123,6 +123,8 @@ func TestFromOldServer(t *testing.T) {
 	db.importFrom(ctx, other.host, nil).has("has a different log")
 	db.importFrom(ctx, other.host, named("other")).has(`"0@long" cannot be stored`, "time of the import")
 	db.importFrom(ctx, other.host, named("other")).has(`"0@long" cannot be stored`, "to resume")
+	other.setLog("0@aged T", `0@$$aged $metadata {"$maxAge":3600}`, "", "", "0@later T")
+	db.importFrom(ctx, other.host, named("other")).has(same, "2 were copied")
 	equal(t, must(db.Stream(ctx, "aged", firn.Point{})).Events, 0)
 
 	for stream, has := range map[string]string{"$settings": "an ACL", "$authorization-policy-settings": "access policies", "$policies": "access policies"} {

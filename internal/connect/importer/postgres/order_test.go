@@ -33,8 +33,7 @@ func TestHeldEventsOutlastTheRun(t *testing.T) {
 	db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
 	db.put(1, "a-1:1 a-1:4 a-1:3 b-1:1")
 	for range 2 {
-		db.importFails(store, "2 events of 4 not imported")
-		db.wantNote(" 2 is missing")
+		db.importFails(store, " 2 is missing")
 	}
 	db.put(5, "a-1:2")
 	if r := db.mustImport(store); r.Lines != 5 || r.Events != 5 || r.Appended != 3 {

@@ -100,12 +100,13 @@ func TestWrongRowIsCorrectedAtTheSource(t *testing.T) {
 	db.exec("UPDATE message_store.messages SET type = '' WHERE position = 0;" + insert("Other"))
 	for range 2 {
 		_, err := db.importTo(t.Context(), store)
-		wantError(t, err, "2 events of 3 not imported")
+		wantError(t, err, "the import stopped at this event, after storing 0 events")
+		wantTypes(t, store, "")
 	}
 	db.exec("UPDATE message_store.messages SET type = 'Placed' WHERE type = ''")
-	_, err := db.importTo(t.Context(), store, func(o *importer.Options) { o.Again = true })
+	_, err := db.importTo(t.Context(), store)
 	must(t, err)
-	wantTypes(t, store, "Other Placed Paid")
+	wantTypes(t, store, "Placed Paid Other")
 }
 
 func TestTagsOfMarten(t *testing.T) {
