@@ -5,6 +5,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,6 +45,13 @@ func TestKafkaFlags(t *testing.T) {
 	}
 	good := []string{"consume", "g", "--until-caught-up", "--kafka", startKafka(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "u", "two words")),
 		"--topic", "orders", "--kafka-sasl", "plain", "--kafka-user", "u", "--kafka-password-file", password}
+	with := func(flag string) []string {
+		line := slices.Clone(good)
+		if i := slices.Index(line, strings.Split(flag, "=")[0]); i >= 0 {
+			line = slices.Delete(line, i, i+2)
+		}
+		return append(line, flag)
+	}
 	for flag, words := range map[string]string{
 		"--kafka=localhost":      "HOST:PORT",
 		"--kafka=u:p@localhost":  "must not contain a user or password",
@@ -54,11 +62,11 @@ func TestKafkaFlags(t *testing.T) {
 		"--kafka-cert=a.crt":     "must be used together",
 		"--kafka-ca=" + password: "contains no certificate",
 	} {
-		o.want(exitUsage, words, append(good, flag)...)
+		o.want(exitUsage, words, with(flag)...)
 	}
 	o.want(exitUsage, "flags require --kafka", "consume", "g", "--topic", "orders")
 	o.want(exitUsage, "needs --topic", good[:5]...)
 	o.want(exitUsage, "FIRN_KAFKA_PASSWORD", good[:len(good)-2]...)
-	o.want(exitNotFound, "no topic other", append(good, "--topic=other")...)
+	o.want(exitNotFound, "no topic other", with("--topic=other")...)
 	o.want(0, "1 sent", good...)
 }

@@ -42,7 +42,7 @@ func TestImportOfRowsAgain(t *testing.T) {
 	}{
 		{name: "a spreadsheet has rewritten numbers",
 			first: timed + "a,A,@1,100.10|b,B,@32,7.50|a,C,@3,007|b,D,@4,true", second: timed + "a,A,@1,100.1|b,B,@2,7.5|a,C,@3,7|b,D,@4,TRUE",
-			want: "a:A a:C b:B b:D"},
+			want: "a:A b:B a:C b:D"},
 		{name: "the same without times",
 			first: untimed + "a,A,1.0|a,A,1.0|a,,2.0|a,C,3.0", second: untimed + "a,A,1|a,A,1|a,B,2|a,C,3", want: "a:A a:A a:B a:C"},
 		{name: "the same with ids",
@@ -96,7 +96,10 @@ func TestImportOfRowsAgain(t *testing.T) {
 				flags = append(flags, strings.Fields(given)...)
 			}
 			table = day.ReplaceAllStringFunc(table, func(d string) string { return fmt.Sprintf("2026-03-%02sT09:00:00Z", d[1:]) })
-			return c.run("", append([]string{"import", file(t, strings.ReplaceAll(table, "|", "\n")), "--data", "."}, flags...)...)
+			if !slices.Contains(flags, "--data") {
+				flags = append(flags, "--data", ".")
+			}
+			return c.run("", append([]string{"import", file(t, strings.ReplaceAll(table, "|", "\n"))}, flags...)...)
 		}
 		run(test.first)
 		if test.stop != "" {

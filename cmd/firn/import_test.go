@@ -24,7 +24,7 @@ func cloudEvents(n int) string {
 	var b strings.Builder
 	for i := range n {
 		fmt.Fprintf(&b, `{"specversion":"1.0","id":"e-%d","source":"test","type":"T","subject":"order-%d","time":"2010-10-02T07:20:%02dZ","data":{"n":%d.0}}`+"\n",
-			i, i*i%7, i%60, i)
+			i, i*i%7, min(i, 59), i)
 	}
 	return b.String()
 }
@@ -214,7 +214,7 @@ func TestImportOnATerminal(t *testing.T) {
 	c.terminal = true
 	path := file(t, cloudEvents(2000)+"{\n")
 	r := c.run("", "import", path)
-	if r.status != exitOther || !strings.Contains(r.err, path+":2001: not JSON") || !strings.Contains(r.err, "import") || !strings.Contains(r.out, "events          2000\n") {
+	if r.status != exitOther || !strings.Contains(r.err, path+":2001: not JSON") || !strings.Contains(r.err, "import") || !strings.Contains(r.err, "after storing 2000 events") {
 		t.Errorf("exit %d\n%s\n%q", r.status, r.out, r.err)
 	}
 	if r := c.run("\uFEFF"+cloudEvents(10), "import", "-", "--name", "feed"); r.status != exitDone {

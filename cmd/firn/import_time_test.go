@@ -106,18 +106,16 @@ func TestImportKeepsTimes(t *testing.T) {
 }
 
 // TestImportThatKeepsTimesGoesOn ends an import and goes on, without a gap and
-// without an event twice, also where its first lines are wrong.
+// without an event twice, also after an invalid line.
 func TestImportThatKeepsTimesGoesOn(t *testing.T) {
 	c := newCLI(t)
 	lines := strings.SplitAfter(datedEvents("2010-10-01T00:00:00Z", "2010-10-02T00:00:00Z", "2010-10-02T00:00:00Z", "2010-10-03T00:00:00Z", "2010-10-03T00:00:00Z"), "\n")
 	wrong := `{"specversion":"0.3","subject":"other-1"}` + "\n"
-	first := wrong + lines[0] + lines[1] + lines[2]
-	if r := c.run("", "import", file(t, first), "--keep-time", "--name", "x"); r.status != exitOther || !strings.Contains(r.out, `"events":3,"appended":3,"already_stored":0,"refused":1,"own_time":3}`) {
-		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
-	}
-	whole := first + lines[3] + lines[4]
-	if r := c.run("", "import", file(t, whole), "--keep-time", "--name", "x"); r.status != exitOther || !strings.Contains(r.out, `"events":5,"appended":2,"already_stored":0,"refused":1,"own_time":2}`) {
-		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
+	first := lines[0] + lines[1] + lines[2]
+	c.fails(exitOther, "after storing 0 events", "import", file(t, wrong+first), "--keep-time", "--name", "x")
+	c.fails(exitOther, "after storing 3 events", "import", file(t, first+wrong+lines[3]), "--keep-time", "--name", "x")
+	if got := c.ok("import", file(t, first+lines[3]+lines[4]), "--keep-time", "--name", "x"); !strings.Contains(got, `"events":5,"appended":2,"already_stored":0,"refused":0,"own_time":2}`) {
+		t.Fatalf("printed %s", got)
 	}
 	if got, want := c.recorded(), "2010-10-01/2010-10-01 2010-10-02/2010-10-02 2010-10-02/2010-10-02 2010-10-03/2010-10-03 2010-10-03/2010-10-03"; got != want {
 		t.Errorf("recorded are\n%s\nwant\n%s", got, want)

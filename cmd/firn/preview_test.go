@@ -151,7 +151,7 @@ func TestConfirmByEnvironment(t *testing.T) {
 	}
 	c.env["FIRN_CONFIRM"] = "1"
 	c.fails(exitOther, "add --yes", "delete", "a-1")
-	c.fails(exitOther, "it immediately hides 1 of 3 events", "limit", "a-1", "--max-age", "150m")
+	c.fails(exitOther, "it immediately hides 1 of 3 events", "limit", "a-1", "--max-age", "2h30m")
 	c.ok("limit", "a-1")
 	c.ok("truncate", "a-1", "--before", "1", "--confirm=false")
 	c.ok("delete", "a-1", "--yes")

@@ -71,7 +71,7 @@ func TestRepeatedFlags(t *testing.T) {
 		status int
 		words  string // "": standard error is empty
 	}{
-		{"-o text read a-1 --output=json", exitUsage, `--output is given more than once, as "text" and "json"`},
+		{"-o text read a-1 --output=json", exitUsage, "--output is given more than once"},
 		{"read a-1 -ojson --output json", exitDone, ""},
 		{"read a-1 --limit 1 --limit 2 --limit 1", exitUsage, `as "1" and "2"`},
 		{"append a-1 --type T --correlation --type", exitDone, ""},

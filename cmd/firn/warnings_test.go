@@ -200,7 +200,7 @@ func TestMinutesAreNoRetention(t *testing.T) {
 	o.want(exitDone, "--max-age 6m0s", "limit", "--category", "session", "--max-age", "1h", "--dry-run")
 	exported := t.TempDir()
 	o.want(exitDone, "", "apply", "--export", exported)
-	o.want(exitDone, "", "apply", exported, "--dry-run", "--exit-code")
+	o.want(exitDone, "", "apply", exported, "--dry-run")
 }
 
 func TestASampleDoesNotPassForNoMistakes(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -63,7 +64,11 @@ func TestBadCalls(t *testing.T) {
 		{"an unknown flag", "", []string{"read", "--al"}, 2, []string{"--al"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := servertest.Firn(t, c.stdin, append([]string{c.args[0], "--addr", p.Addresses}, c.args[1:]...)...)
+			args := c.args
+			if !slices.Contains(args, "--addr") {
+				args = slices.Insert(args, 1, "--addr", p.Addresses)
+			}
+			r := servertest.Firn(t, c.stdin, args...)
 			r.Want(t, c.status, c.words...)
 			if head := headOf(t, db); head != events {
 				t.Errorf("it has written something: the head went from %d to %d", events, head)
@@ -83,34 +88,29 @@ func headOf(t *testing.T, db *client.Client) firn.Position {
 	return head
 }
 
-// TestImportWithBadLines imports a file with lines that are none. Each is named
-// with its number. Imported are the others, but for those that come after a wrong one
-// of the same stream, or after one that does not tell its stream.
+// TestImportWithBadLines imports a file with lines that are no events. A dry run names each, and the
+// import stops at the first.
 func TestImportWithBadLines(t *testing.T) {
 	t.Parallel()
 	p := servertest.Spawn(t, 1)
 	var file strings.Builder
-	const lines, unnamed = 100, 63
-	bad := map[int]string{17: `{"specversion":"1.0","id":"e17","source":"test","subject":"order-3"}`, unnamed: "{", 70: "\x00\x01\x02", 90: `[1,2,3]`}
-	imported := 0
+	const lines = 100
+	bad := map[int]string{17: `{"specversion":"1.0","id":"e17","source":"test","subject":"order-3"}`, 63: "{", 70: "\x00\x01\x02", 90: `[1,2,3]`}
 	for i := 1; i <= lines; i++ {
 		if text, ok := bad[i]; ok {
 			fmt.Fprintln(&file, text)
 			continue
 		}
 		fmt.Fprintf(&file, `{"specversion":"1.0","id":"e%d","source":"test","type":"T","subject":"order-%d","data":{"n":%d}}`+"\n", i, i%7, i)
-		if i < unnamed && (i < 17 || i%7 != 3) {
-			imported++
-		}
 	}
 	path := filepath.Join(t.TempDir(), "events.ndjson")
 	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r := servertest.Firn(t, "", "import", path, "--addr", p.Addresses)
+	r := servertest.Firn(t, "", "import", path, "--dry-run", "--addr", p.Addresses)
 	r.Want(t, 1, path+":17: ", path+":63: ", path+":70: ", path+":90: ")
-	servertest.Firn(t, "", "export", "--addr", p.Addresses).Want(t, 0, `"n":10}`, `"n":18}`, `"n":62}`)
-	servertest.Firn(t, "", "stats", "--addr", p.Addresses).Want(t, 0, fmt.Sprintf(`"events":%d,`, imported))
+	servertest.Firn(t, "", "import", path, "--addr", p.Addresses).Want(t, 1, path+":17: ", "after storing 16 events")
+	servertest.Firn(t, "", "stats", "--addr", p.Addresses).Want(t, 0, `"events":16,`)
 }
 
 // TestNoLeader kills two of three nodes. What is asked of the third is refused

@@ -181,7 +181,7 @@ func TestRefusals(t *testing.T) {
 
 	closed := servertest.FreeAddress(t)
 	for to, status := range map[string]int{"postgres://ann:secret@" + closed + "/db": 5, "postgres://ann:secret%@" + closed: 2} {
-		ran := w.catchUp("--to", to)
+		ran := w.firn("sink", "postgres", "notes", "--to", to, "--until-caught-up")
 		if ran.Want(t, status); strings.Contains(ran.Err, "secret") {
 			t.Errorf("the password is shown: %s", ran.Err)
 		}

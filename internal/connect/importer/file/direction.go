@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/internal/connect/importer"
 	"github.com/firndb/firn/internal/connect/importer/mapping"
 )
@@ -45,7 +46,7 @@ func (d *direction) add(r *record, e *importer.Event) {
 	if !d.last.IsZero() {
 		d.file.add(e.Time.Compare(d.last))
 	}
-	end := streamEnd{e.Time.UnixMicro(), e.Version.Number}
+	end := streamEnd{e.Time.UnixMicro(), max(e.Version.Number, cloudevents.Revision(e.Draft.Metadata))}
 	if before, ok := d.lastOf[e.Stream]; ok && end.version > before.version {
 		d.streams.rises++ // whatever the clock says
 	} else if ok {
