@@ -40,7 +40,7 @@ type skipping struct {
 
 func TestTestClock(t *testing.T) {
 	t.Parallel()
-	server := firntest.Start(t, firntest.Options{Binary: commandLink(t), TestClock: true, Args: []string{"--nodes", "3", "-o", "table"}})
+	server := firntest.Start(t, firntest.Options{Binary: commandLink(t), TestClock: true, Args: []string{"--nodes", "3"}})
 	if len(server.URLs) != 3 {
 		t.Fatalf("the fixture knows the nodes %v", server.URLs)
 	}

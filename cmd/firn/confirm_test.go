@@ -55,7 +55,7 @@ func TestDestructiveCommandsAsk(t *testing.T) {
 		{"apply --examples 3 " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
 		{"scavenge", "Remove 7 hidden events"},
 	} {
-		o.want(exitDone, "", words(test.line+" --dry-run --confirm")...)
+		o.want(exitDone, "", words(test.line+" --dry-run --yes")...)
 		o.want(exitOther, test.effect, words(test.line+" --confirm")...)
 		if r := o.run("y\n", words(test.line+" --confirm")...); r.status != exitDone || !strings.Contains(r.err, test.effect) {
 			t.Errorf("%s: want %q in\n%s", test.line, test.effect, r.story())

@@ -74,7 +74,8 @@ func (c *console) healthAddr(cmd *cobra.Command, given string) (addr string, err
 			return "", err
 		}
 	}
-	if other := c.otherTarget(); given == "" && addr == "" && other != "" {
+	isDefault := given == "" && addr == "" && !cmd.Flags().Changed("context") // which is refused later
+	if other := c.otherTarget(); isDefault && other != "" {
 		return "", usage("this would check %s, not %s; pass a node's --http address, or self for this machine's node, or use firn status", healthAddrDefault, other)
 	}
 	return cmp.Or(addr, healthAddrDefault), nil

@@ -106,7 +106,7 @@ func (im *importer) checkBatchOrder(entries []entry) (int, error) {
 	}
 	for _, s := range suspects {
 		first := slices.IndexFunc(entries, func(e entry) bool { return e.draft.ID == s.Draft.ID })
-		if entries[first].old = s.isSame; s.why != "" && !s.isStored && entries[first].event == s.Event {
+		if entries[first].old = entries[first].old || s.isSame; s.why != "" && !s.isStored && entries[first].event == s.Event {
 			return first, s.refusal("the import stopped here, and only the events before it are stored")
 		}
 	}
