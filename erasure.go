@@ -26,8 +26,8 @@ type Eraser interface {
 	// finishes it by itself.
 	//
 	// Errors: ErrInvalid if no rule declares the subject's fields; ErrNotFound if nothing
-	// matches, and nothing can in backups; ErrConflict if it needs Force.
-	// Nothing is changed then.
+	// matches; ErrConflict if it needs Force. Nothing is changed then. If personal data remains,
+	// the error is that of [Erasure.Err], and the record is returned too.
 	Erase(ctx context.Context, r EraseRequest) (Erasure, error)
 
 	// Erasures yields all erasures, the oldest first.
@@ -38,7 +38,7 @@ type Eraser interface {
 //
 // Give one of `stream`, `subject` and `stream_prefixes`.
 type EraseRequest struct {
-	ID ID `json:"id,omitzero"` // A request with a known id returns that erasure. The default is a new id
+	ID ID `json:"id,omitzero"` // A request with a known id returns that erasure, or tries again if that has failed. The default is a new id
 
 	// The stream to erase. It is tombstoned, its events lose their content, and the schedules that append to it are cancelled
 	Stream string `json:"stream,omitzero"`
@@ -54,10 +54,13 @@ type EraseRequest struct {
 	DryRun bool `json:"dry_run,omitzero"` // Only report what would change
 	Purge  bool `json:"purge,omitzero"`   // Remove the data from the nodes' files immediately, and wait until that is done
 
-	// Also delete snapshots that cannot be recomputed because they cover hidden events, so that the stream's state loses
-	// those events. Also replace values on which a fold's constraints depend. With stream prefixes, accept a prefix that
-	// matches nothing, is a whole category, or ends in a letter or digit
+	// Also change the data of other subjects or tenants, and cancel schedules with their events. Also delete snapshots that
+	// cover hidden events, so that the stream's state loses those events. Also replace values on which a fold's constraints
+	// depend. With stream prefixes, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit
 	Force bool `json:"force,omitzero"`
+
+	// Succeed in spite of findings, because they are false alarms or cannot be removed. The record keeps them
+	AcceptFindings bool `json:"accept_findings,omitzero" wire:"since=2"`
 
 	// Erase every stream that begins with one of these, with its metadata and schedules
 	//
@@ -130,13 +133,15 @@ type Erasure struct {
 	// run. A repeated request renews them. They have no influence on [Erasure.Purged].
 	Findings []ErasureFinding `json:"findings,omitempty" wire:"18.2"`
 
+	// Accepted says that a caller has accepted the findings.
+	Accepted bool `json:"accepted,omitempty" wire:"since=2"`
+
 	// Checked says that the store has looked for findings. Earlier releases did not.
 	Checked bool `json:"checked,omitempty" wire:"18.1"`
 
 	// Only in a dry run: the first 100 streams by name whose stored or scheduled events would
-	// change, the number of all of them, and the number of these events that also have another
-	// subject with the same key, as guest:6 beside guest:5. With StreamPrefixes, SharedEvents counts
-	// the events for other streams in the schedules that would be cancelled.
+	// change, and the number of all of them. SharedEvents counts the events of others that would be
+	// affected: those in which guest:6 loses fields with guest:5, and those in cancelled schedules.
 	Streams      []string `json:"streams,omitempty" wire:"18.3"`
 	StreamCount  uint64   `json:"stream_count,omitempty" wire:"18.4"`
 	SharedEvents uint64   `json:"shared_events,omitempty" wire:"18.5"`

@@ -21,6 +21,8 @@ const (
 	FindingNoEvents       FindingKind = "no_events"       // the store has no event of the subject, but backups may
 	FindingNewStreams     FindingKind = "new_streams"     // streams such as Detail were created under the prefixes meanwhile
 
+	FindingReasonRemains FindingKind = "reason_remains" // consumers' reasons for failures stay at this cluster version
+
 	FindingValueInActor   FindingKind = "value_in_actor"   // a replaced value occurs in actors; Detail says what to do
 	FindingAddressInActor FindingKind = "address_in_actor" // actors have an email address; Detail says what to do
 )
@@ -37,6 +39,20 @@ type ErasureFinding struct {
 
 	Events    uint64     `json:"events,omitempty"`    // stored or scheduled
 	Positions []Position `json:"positions,omitempty"` // of the first 10 stored ones
+
+	// Untagged says that the events lose the subject's tag, so a later erasure cannot reach them.
+	Untagged bool `json:"untagged,omitempty" wire:"since=2"`
+}
+
+// leavesData is false for the findings that correct rules cause too, as with an optional field.
+func (f ErasureFinding) leavesData() bool {
+	switch f.Kind {
+	case FindingUnmatchedPath:
+		return f.Detail != ""
+	case FindingUnchangedType, FindingUnchecked, FindingNoEvents:
+		return false
+	}
+	return true
 }
 
 // Equal reports whether two findings are the same.
@@ -58,6 +74,9 @@ func (f ErasureFinding) String() string {
 	case FindingUnchecked:
 		return fmt.Sprintf("the check is incomplete: %s; read the subject's events to see what is left", f.Detail)
 	case FindingValueRemains:
+		if f.Detail != "" {
+			return f.Detail + "; read the subject's events to see what is left"
+		}
 		return fmt.Sprintf("a replaced value still occurs at %q in %s; add that path to a rule and erase again, or erase the stream", f.Path, events)
 	case FindingValueInActor:
 		return fmt.Sprintf("a replaced value still occurs in the actor of %s; %s", events, f.Detail)
@@ -80,6 +99,8 @@ func (f ErasureFinding) String() string {
 		return fmt.Sprintf("the similar subject %q is not erased in %s; if it is the same person, erase it too", f.Detail, events)
 	case FindingNewStreams:
 		return fmt.Sprintf("streams such as %q were created or scheduled during the erasure, and are not erased; stop the writers, and erase again", f.Detail)
+	case FindingReasonRemains:
+		return f.Detail
 	case FindingNoEvents:
 		return "the store has no events for the subject, but backups or the log may; check its spelling"
 	}

@@ -35,6 +35,7 @@ const (
 	ErrStale           Kind = 23 // the consumer no longer holds the delivery; see Token
 	ErrProgram         Kind = 24 // a fold, an upcaster or a condition failed on its input
 	ErrDeletedSince    Kind = 25 // the append of a new stream is stored already, and the stream was deleted since
+	ErrIncomplete      Kind = 26 // an erasure has left personal data, or would; see Error.Erasure
 )
 
 // kindNames are a format: apply stores them in the events of schedules, and clients recognise them.
@@ -46,7 +47,7 @@ var kindNames = [...]string{
 	ErrUnauthenticated: "unauthenticated", ErrForbidden: "forbidden", ErrOtherHistory: "other-history",
 	ErrUnsupported: "unsupported", ErrBusy: "busy", ErrBeforeStore: "before-store",
 	ErrAlreadyExists: "already-exists", ErrTimeout: "timeout", ErrStale: "stale",
-	ErrProgram: "program", ErrDeletedSince: "deleted-since",
+	ErrProgram: "program", ErrDeletedSince: "deleted-since", ErrIncomplete: "incomplete",
 }
 
 // Kinds returns every kind, in order of number.
@@ -111,6 +112,9 @@ type Error struct {
 
 	// Archive says that the archive's bucket or one of its objects has failed, and not the node.
 	Archive bool `wire:"optional"`
+
+	// Erasure is the record of an erasure that has failed, or the plan of one that was refused.
+	Erasure *Erasure `wire:"since=2"`
 }
 
 // Errorf returns an *Error of a kind.

@@ -26,6 +26,7 @@ type PersonalFields interface {
 type checkedFields interface {
 	EraseSubject(e *Event, subject string) (changed []string, ruled bool)
 	OtherSubjects(e *Event, subject string) bool
+	ChangesOthers(e *Event, subject string) bool
 	Findings(ctx context.Context, subject string, events []Event, earlier []Erasure) ([]ErasureFinding, error)
 }
 
@@ -90,7 +91,10 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		if !same {
 			return Erasure{}, Errorf(ErrIDReused, "the erasure id %s was already used for another stream, subject or prefix; use a new id", r.ID)
 		}
-		return e, nil
+		if e.Err() == nil {
+			return e, nil
+		}
+		r.ID = DeriveID(r.ID, int(m.head()))
 	}
 	x, err := m.planErasure(r)
 	if err != nil {
@@ -100,32 +104,35 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		return Erasure{}, err
 	}
 	changes := x.Events+x.Schedules > 0
+	sameFindings := slices.EqualFunc(earlier.Findings, x.Findings, ErasureFinding.Equal)
+	x.Accepted = r.AcceptFindings || !changes && earlier.Accepted && sameFindings
+	if err := x.Refusal(&r); err != nil {
+		return *err.(*Error).Erasure, err
+	}
 	erasedUnderOtherPrefix := x.found && len(history) > 0
 	hasWork := changes || erasedUnderOtherPrefix
 	switch {
 	case !changes && earlier.Repeated && r.DryRun:
 		x.ID, x.Repeated = earlier.ID, true
-		return x.Erasure, nil
+		return x.Erasure, x.Err()
 	case !changes && earlier.Repeated:
-		m.renewFindings(earlier.ID, x.Findings)
-		earlier.Findings = x.Findings
-		return earlier, nil
+		if !sameFindings || earlier.Accepted != x.Accepted {
+			m.renewFindings(earlier.ID, &x.Erasure)
+		}
+		earlier.Findings, earlier.Accepted = x.Findings, x.Accepted
+		return earlier, earlier.Err()
 	case !hasWork && len(x.Unruled) == 0:
 		return Erasure{}, Errorf(ErrNotFound, "%q has no events or schedules with personal data, so nothing was erased; check the name", r.Stream+r.Subject)
 	case r.DryRun:
-		return x.Erasure, nil
+		return x.Erasure, x.Err()
 	case !hasWork:
 		return Erasure{}, Errorf(ErrInvalid, "no rule matches the events with the tag %q, so nothing was erased; declare the personal fields of %q", r.Subject, x.Unruled[0].Type)
-	case len(x.NeedsForce) > 0 && !r.Force:
-		err := Errorf(ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events; force the erasure to accept that the state loses those events", slices.Min(x.NeedsForce))
-		err.Stream = slices.Min(x.NeedsForce)
-		return Erasure{}, err
 	}
 	x.ID, x.NeedsForce = cmp.Or(r.ID, NewID()), nil
 	x.Streams, x.StreamCount, x.SharedEvents = nil, 0, 0
 	m.erase(x, m.nextTime())
 	m.erasures = append(m.erasures, x.Erasure)
-	return x.Erasure, nil
+	return x.Erasure, x.Err()
 }
 
 // check sets the findings. A memory does not upcast, so its events are read as they are stored.
@@ -139,13 +146,10 @@ func (x *erasing) check(ctx context.Context, history []Erasure) (err error) {
 	return err
 }
 
-func (m *memory) renewFindings(id ID, findings []ErasureFinding) {
+func (m *memory) renewFindings(id ID, plan *Erasure) {
 	i := slices.IndexFunc(m.erasures, func(e Erasure) bool { return e.ID == id })
-	if slices.EqualFunc(m.erasures[i].Findings, findings, ErasureFinding.Equal) {
-		return
-	}
 	m.erasures = slices.Clone(m.erasures) // Erasures may be reading it
-	m.erasures[i].Findings = findings
+	m.erasures[i].Findings, m.erasures[i].Accepted = plan.Findings, plan.Accepted
 	data := []byte(`{"erasure":"` + id.String() + `"}`)
 	m.accept(Event{Stream: ErasuresStream, Time: m.nextTime(), Count: 1, ID: NewID(), Type: "$erasure-repeated", ContentType: JSON, Data: data})
 }
@@ -190,7 +194,7 @@ func (x *erasing) isOutside(stream string) bool { return !strings.HasPrefix(stre
 
 func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[draftName]bool) {
 	s := scheduleErasing{op: op, info: info, writes: slices.Clone(op.Writes)}
-	tags, own := newErasedTags(), false
+	tags, own, others := newErasedTags(), false, uint64(0)
 	for i := range s.writes {
 		w := &s.writes[i]
 		if x.isOutside(w.Stream) {
@@ -200,7 +204,11 @@ func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[dra
 		for j, d := range w.Drafts {
 			e, name := eventOf(d), draftName{w.Stream, d.ID}
 			e.Stream, e.Erased = w.Stream, erased[name]
-			own = own || e.Stream == x.Stream || x.Stream == "" && x.rules.Concerns(&e, x.Subject)
+			if e.Stream == x.Stream || x.Stream == "" && x.rules.Concerns(&e, x.Subject) {
+				own = true
+			} else if rules, ok := x.rules.(checkedFields); x.Stream != "" || ok && rules.OtherSubjects(&e, x.Subject) {
+				others++
+			}
 			if _, changed := x.replace(&e); changed {
 				w.Drafts[j], s.erased = draftOf(e), append(s.erased, name)
 			}
@@ -213,7 +221,10 @@ func (x *erasing) addSchedule(op *ScheduleOp, info *ScheduleInfo, erased map[dra
 			s.writes[i].Condition, s.blind = c, s.blind || changed
 		}
 	}
-	s.cancel = slices.Contains(info.Streams, x.Stream) && (info.State == SchedulePending || info.State == ScheduleFailed)
+	open := info.State == SchedulePending || info.State == ScheduleFailed
+	if s.cancel = slices.Contains(info.Streams, x.Stream) && open; s.cancel || open && s.blind {
+		x.SharedEvents += others
+	}
 	if len(s.erased) > 0 || s.cancel || s.blind {
 		x.schedules = append(x.schedules, s)
 	}
@@ -227,7 +238,7 @@ func (x *erasing) replace(e *Event) (fields []string, changed bool) {
 		return nil, false
 	}
 	x.Streams = append(x.Streams, e.Stream)
-	if rules, ok := x.rules.(checkedFields); ok && rules.OtherSubjects(&before, x.Subject) {
+	if rules, ok := x.rules.(checkedFields); ok && rules.ChangesOthers(&before, x.Subject) {
 		x.SharedEvents++
 	}
 	return fields, true

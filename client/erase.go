@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"iter"
 
 	"github.com/firndb/firn"
@@ -30,7 +31,14 @@ func (c *Client) EraseWithProgress(ctx context.Context, r firn.EraseRequest, pro
 		got, sent, err := withProgress(ctx, &t, &wire.Erase{Request: r}, progress)
 		if err == nil {
 			answer, err := answerOf[wire.Erased](wire.KindErase, got)
-			return answer.Erasure, err
+			if err != nil {
+				return firn.Erasure{}, err
+			}
+			// For Firn 0.6: its nodes only list the findings.
+			return answer.Erasure, answer.Erasure.Err()
+		}
+		if failed, ok := errors.AsType[*firn.Error](err); ok && failed.Erasure != nil {
+			return *failed.Erasure, err
 		}
 		if !r.DryRun {
 			t.note(err, sent)

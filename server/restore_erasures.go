@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/internal/erasure"
-	"github.com/firndb/firn/upcaster"
 )
 
 // CheckErasure returns an ErrInvalid if [Restore] cannot make an erasure again.
@@ -21,9 +20,6 @@ func CheckErasure(e *firn.Erasure) error { return erasure.CheckRecord(e) }
 // ErasurePrefix returns the prefix within which [Restore] makes an erasure again. Unlike the field
 // Prefix, it is also right for a record that an earlier release has copied.
 func ErasurePrefix(e *firn.Erasure) string { return erasure.PrefixOf(e) }
-
-// ErasureRules returns the rules in the record of a subject's erasure. The error is an ErrInvalid.
-func ErasureRules(e *firn.Erasure) (*upcaster.Personal, error) { return erasure.ParseRules(e) }
 
 // RestoredErasures says what a restore has done about the erasures that the store lacked.
 type RestoredErasures struct {

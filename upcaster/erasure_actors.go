@@ -79,7 +79,7 @@ func (c *ErasureCheck) checkActor(e *firn.Event) {
 	if len(names) == 0 {
 		return
 	}
-	hasValue := slices.ContainsFunc(names, func(name string) bool { return c.values.occursIn(&eventText{text: name}) })
+	hasValue := slices.ContainsFunc(names, c.Quotes)
 	if hasValue || c.reported.includes(e) {
 		c.findings.countInActor(firn.FindingValueInActor, e, keptInEvent, remedyForValue(access.ParseActor(e.Actor)))
 	} else if hasUnintendedAddress(e, c.o.AllowsEmail) {

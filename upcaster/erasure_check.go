@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/spelling"
 )
 
 // ErasureCheckOptions say which erasure an [ErasureCheck] is for.
@@ -95,8 +96,8 @@ func NewErasureCheck(o ErasureCheckOptions) *ErasureCheck {
 		c.lackValues(uncheckedInterrupted)
 	}
 	for _, f := range c.earlier.findings {
-		if f.Kind == firn.FindingUnchecked && slices.Contains(uncheckedForGood, f.Detail) {
-			c.findings.note(unchecked(f.Detail))
+		if slices.Contains(uncheckedForGood, f.Detail) {
+			c.findings.note(findingKey{kind: f.Kind, detail: f.Detail})
 		}
 		if f.Kind == firn.FindingSimilarSubject {
 			continue
@@ -240,7 +241,11 @@ func (c *ErasureCheck) checkRules(e *firn.Event, outcome *Outcome) {
 		} else if strings.HasPrefix(m.Path, partTag) { // which counts as matched in any erased event
 			m.Matched = slices.Contains(outcome.Changed, m.Path)
 		}
-		c.findings.countUnless(m.Matched || removed, findingKey{kind: firn.FindingUnmatchedPath, typ: m.Type, path: m.Path}, e)
+		key := findingKey{kind: firn.FindingUnmatchedPath, typ: m.Type, path: m.Path}
+		c.findings.countUnless(m.Matched || removed, key, e)
+		if f := c.findings.note(key); !f.refuted && f.Detail == "" && c.hasSimilarField(e, m.Path) {
+			f.Detail = "a field there has almost the same name"
+		}
 		fits = fits || m.Matched || removed && e.Erased
 	}
 	c.findings.countUnless(fits, findingKey{kind: firn.FindingUnchangedType, typ: e.Type, detail: fmt.Sprint("version ", version(e.Schema))}, e)
@@ -252,6 +257,21 @@ func (c *ErasureCheck) checkRules(e *firn.Event, outcome *Outcome) {
 	if !fits && outcome.unchosen != "" {
 		c.findings.count(findingKey{kind: firn.FindingUnmatchedPath, typ: e.Type, path: outcome.unchosen, detail: "no item is the subject's"}, e)
 	}
+}
+
+// hasSimilarField tells a misspelled path from that of an optional field.
+func (c *ErasureCheck) hasSimilarField(e *firn.Event, path string) bool {
+	for t := range textsOf(e) {
+		if !t.isKey || c.declared[t.text] {
+			continue
+		}
+		parent := eventText{part: t.part, keys: t.keys}
+		rest, within := strings.CutPrefix(path, parent.pathWith(func(int, string) bool { return false })+"/")
+		if key, _, _ := strings.Cut(rest, "/"); within && spelling.Mistyped(key, []string{t.text}) != "" {
+			return true
+		}
+	}
+	return false
 }
 
 // After takes an event as it is stored after the erasure. It fails only if ctx has ended.
@@ -284,11 +304,11 @@ func (c *ErasureCheck) After(ctx context.Context, e *firn.Event) error {
 			}
 		}
 	}
-	for path := range paths {
-		c.findings.count(findingKey{kind: firn.FindingValueRemains, typ: e.Type, path: path}, e)
-	}
-	for path := range c.stillRead(&read, stored) {
-		c.findings.count(findingKey{kind: firn.FindingStillRead, typ: e.Type, path: path}, e)
+	for kind, found := range map[firn.FindingKind]map[string]bool{firn.FindingValueRemains: paths, firn.FindingStillRead: c.stillRead(&read, stored)} {
+		for path := range found {
+			f := c.findings.count(findingKey{kind: kind, typ: e.Type, path: path}, e)
+			f.Untagged = f.Untagged || !c.o.Rules.Concerns(e, c.o.Subject)
+		}
 	}
 	return ctx.Err()
 }
@@ -388,6 +408,9 @@ func (c *ErasureCheck) stillRead(read *firn.Event, stored map[string]bool) map[s
 	}
 	return paths
 }
+
+// Quotes reports whether a text has one of the values that Before has collected.
+func (c *ErasureCheck) Quotes(text string) bool { return c.values.occursIn(&eventText{text: text}) }
 
 // Findings returns the result, the most important first.
 func (c *ErasureCheck) Findings() []firn.ErasureFinding { return c.findings.list() }

@@ -16,7 +16,7 @@ const (
 // findingOrder has the most important kind first.
 var findingOrder = []firn.FindingKind{
 	firn.FindingUnchecked, firn.FindingValueRemains, firn.FindingValueInActor, firn.FindingStillRead, firn.FindingUnfollowedStep,
-	firn.FindingSimilarSubject, firn.FindingUnmatchedPath, firn.FindingUnchangedType, firn.FindingNoRule, firn.FindingAddressInActor,
+	firn.FindingSimilarSubject, firn.FindingNoRule, firn.FindingAddressInActor, firn.FindingUnmatchedPath, firn.FindingUnchangedType,
 }
 
 // Why a check is incomplete.
@@ -42,7 +42,7 @@ func unchecked(why string) findingKey { return findingKey{kind: firn.FindingUnch
 // unlisted returns the finding that replaces those of a kind that exceed the limit.
 func unlisted(kind firn.FindingKind) findingKey {
 	if kind == firn.FindingValueRemains || kind == firn.FindingValueInActor {
-		return unchecked(uncheckedPlaces)
+		return findingKey{kind: firn.FindingValueRemains, detail: uncheckedPlaces}
 	}
 	return unchecked(uncheckedMore)
 }
@@ -60,7 +60,7 @@ func (s findingSet) note(k findingKey) *countedFinding {
 		return s[k]
 	}
 	f := &countedFinding{ErasureFinding: firn.ErasureFinding{Kind: k.kind, Type: k.typ, Path: k.path, Detail: k.detail}}
-	if len(s) < findingsCountedMax || k.kind == firn.FindingUnchecked {
+	if len(s) < findingsCountedMax || k.kind == firn.FindingUnchecked || k.detail == uncheckedPlaces {
 		s[k] = f
 	} else {
 		s.note(unlisted(k.kind))
@@ -68,13 +68,14 @@ func (s findingSet) note(k findingKey) *countedFinding {
 	return f
 }
 
-func (s findingSet) count(k findingKey, e *firn.Event) {
+func (s findingSet) count(k findingKey, e *firn.Event) *countedFinding {
 	f := s.note(k)
 	f.Events++
 	if i, known := slices.BinarySearch(f.Positions, e.Position); e.Position > 0 && !known {
 		f.Positions = slices.Insert(f.Positions, i, e.Position)
 		f.Positions = f.Positions[:min(len(f.Positions), findingPositionsMax)]
 	}
+	return f
 }
 
 // countUnless counts an event, or else drops the finding for all events.

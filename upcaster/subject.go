@@ -78,19 +78,6 @@ func (p *Personal) ChoosesItems() bool {
 	return slices.ContainsFunc(slices.Collect(p.rules), (*PersonalRule).ChoosesItem)
 }
 
-// ErasesOwnItemsOnly reports whether the rules for a stored type replace nothing outside the
-// subject's own item.
-func (p *Personal) ErasesOwnItemsOnly(typ string) bool {
-	for rule := range p.rules {
-		ownTagOnly := !slices.ContainsFunc(rule.tagKeys, func(key string) bool { return key != rule.Subject })
-		withinItem := rule.ChoosesItem() && len(rule.metadata) == 0 && ownTagOnly
-		if rule.Type == typ && len(rule.Parts()) > 0 && !withinItem {
-			return false
-		}
-	}
-	return true
-}
-
 // Types returns the stored types that have a rule for personal fields, sorted.
 func (p *Personal) Types() (types []string) {
 	for _, d := range p.parts {
@@ -133,6 +120,17 @@ func (p *Personal) Subjects(e *firn.Event) []string { return p.tags(e) }
 // OtherSubjects reports whether a stored event has another tag with the subject's key.
 func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
 	return len(p.otherSubjects(e, subject)) > 0
+}
+
+// ChangesOthers reports whether erasing a subject from a stored event replaces something that erasing
+// another of its subjects would replace too.
+func (p *Personal) ChangesOthers(e *firn.Event, subject string) bool {
+	if !p.OtherSubjects(e, subject) {
+		return false
+	}
+	key, _, _ := strings.Cut(subject, ":")
+	ownsNoItem := key + ":\x00"
+	return len(p.Apply(new(*e), ownsNoItem).Changed) > 0
 }
 
 func (p *Personal) otherSubjects(e *firn.Event, subject string) []string {

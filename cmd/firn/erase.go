@@ -23,20 +23,21 @@ type eraseCalls interface {
 type eraseOptions struct {
 	streams, subjects, prefixes, streamPrefixes []string
 
-	yes, strict, dryRun, purge, force bool
+	yes, dryRun, purge, force, acceptFindings bool
 }
 
 func newEraseCommand(c *console) *cobra.Command {
 	var o eraseOptions
 	cmd := &cobra.Command{
-		Use:   "erase (--stream S | --subject KEY:VALUE [--prefix P] | --stream-prefix P) [--yes] [--strict] [--dry-run | --purge]",
+		Use:   "erase (--stream S | --subject KEY:VALUE [--prefix P] | --stream-prefix P) [--yes] [--dry-run | --purge]",
 		Short: "Permanently erase personal data",
 		Long: `Permanently erase personal data, for example to meet a GDPR erasure request. Once the
 command returns, no read shows the erased values. Repeating an erasure is harmless.
 
 --stream tombstones a stream and removes all content from its events. --subject replaces
-the fields that upcasters declare as personal in all events with the given tag. If
-tenants share tags, use --prefix to limit the erasure to one tenant's streams.
+the fields that upcasters declare as personal in all events with the given tag. --prefix
+limits that to one tenant's streams. An erasure that would change another person's or
+tenant's data is refused with exit status 3.
 
 --stream-prefix removes a tenant. It erases every stream that begins with the prefix,
 with its metadata, snapshots and schedules. End the prefix with its separator.
@@ -45,11 +46,8 @@ Each of these flags can be repeated. All values are checked before any is erased
 exit status is 4 if a value matches nothing. A dry run also counts the events that
 consumer groups have yet to handle.
 
-After erasing a subject, the command checks the result and reports findings: signs that
-personal data remains, such as a path that matched nothing. With --strict, any finding
-gives exit status 1, but the erasure still takes effect. To check without changing
-anything, add --dry-run. Actors are never erased, so an email address in the actor of
-an affected event can be a finding, also for a stream or a tenant.
+The result is checked. If its findings show that personal data remains, the exit status
+is 1, also in a dry run. Correct the rules, and erase again.
 
 The nodes remove the values from their files automatically, within a day by default.
 With --purge, they do so immediately and the command waits for them. The exit status is
@@ -63,7 +61,7 @@ On a terminal, the command asks for confirmation. Otherwise it requires --yes.
 See firn docs guides/erasing-data.`,
 		Example: `  firn erase --subject customer:78 --dry-run
   firn erase --subject customer:78 --yes
-  firn erase --subject customer:78 --prefix order-acme- --yes --strict
+  firn erase --subject customer:78 --prefix order-acme- --yes
   firn erase --stream person-78 --yes --purge
   firn erase --stream-prefix order-acme- --stream-prefix invoice-acme- --dry-run`,
 		Args: cobra.ArbitraryArgs,
@@ -83,11 +81,11 @@ See firn docs guides/erasing-data.`,
 	flags.AddRepeatable(f, &o.subjects, "subject", "tag of the events whose personal fields are erased, such as customer:78; can be repeated")
 	flags.AddRepeatable(f, &o.prefixes, "prefix", "erase the subject only in streams whose names begin with this prefix; can be repeated")
 	flags.AddRepeatable(f, &o.streamPrefixes, "stream-prefix", "entirely erase all streams whose names begin with this prefix; can be repeated")
-	f.BoolVar(&o.strict, "strict", false, "exit with status 1 if there are findings or the result was not checked")
+	f.BoolVar(&o.acceptFindings, "accept-findings", false, "succeed in spite of findings, because they are false alarms or cannot be removed")
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would change, the affected streams and the findings, without erasing anything")
 	f.BoolVar(&o.purge, "purge", false, "purge the values from every node's files, and wait until that is done")
-	f.BoolVar(&o.force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events. Also replace values on which the constraints of a fold depend. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
+	f.BoolVar(&o.force, "force", false, "also change other people's or tenants' data. Also delete snapshots that cover hidden events; the states then permanently lack those events. Also replace values on which the constraints of a fold depend. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
 	cmd.AddCommand(newEraseListCommand(c))
 	return cmd
 }
@@ -168,7 +166,7 @@ func (o *eraseOptions) print(s *session, all []firn.Erasure) error {
 			s.noteScope(e, o.force)
 		}
 		switch {
-		case e.Repeated && !foundNoEvents(e) && !hasFinding(e, firn.FindingNewStreams):
+		case e.Repeated && e.Err() == nil:
 			fmt.Fprintln(s.err, "this was already erased; no further changes are needed")
 		case o.dryRun:
 			fmt.Fprintln(s.err, "dry run: nothing was changed")
@@ -185,25 +183,36 @@ func (o *eraseOptions) report(s *session, all []firn.Erasure) error {
 	if err := o.print(s, all); err != nil {
 		return err
 	}
+	var failures []error
+	found := slices.DeleteFunc(slices.Clone(all), func(e firn.Erasure) bool { return foundNoEvents(&e) })
+	for i := range all {
+		// A subject need not be in every prefix.
+		if e := &all[i]; e.Incomplete() || !valuesOccurIn(e.Request(), found) {
+			failures = append(failures, e.Err())
+		}
+	}
 	for i := range all {
 		if _, waiting := confirmations(&all[i]); o.purge && !all[i].Purged() {
-			return firn.Errorf(firn.ErrUnavailable, "the values are unreadable, but the purge is not complete: files may still contain them on %s. A node purges its files when it is back, which firn erase list shows; if it never comes back, use firn cluster remove, and wipe its disk",
+			unpurged := firn.Errorf(firn.ErrUnavailable, "the values are unreadable, but the purge is not complete: files may still contain them on %s. A node purges its files when it is back, which firn erase list shows; if it never comes back, use firn cluster remove, and wipe its disk",
 				strings.Join(waiting, ", "))
+			return errors.Join(append(failures, unpurged)...)
 		}
 	}
-	for i := range all {
-		if err := o.checkStrict(&all[i]); err != nil {
-			return err
-		}
-	}
-	return o.checkFound(all)
+	return errors.Join(failures...)
 }
 
+// erase returns no error for the findings of a dry run or of a finished erasure; report does.
 func (s *session) erase(r firn.EraseRequest) (firn.Erasure, error) {
 	purging := s.progress("nodes", s.patience.Moved)
-	return s.db.EraseWithProgress(s.ctx, r, func(done, total uint64) {
+	e, err := s.db.EraseWithProgress(s.ctx, r, func(done, total uint64) {
 		if s.patience.Moved(); total > 0 {
 			purging(done, total)
 		}
 	})
+	failed, ok := errors.AsType[*firn.Error](err)
+	isOutcome := ok && failed.Erasure != nil && failed.Kind != firn.ErrConflict
+	if isOutcome && (r.DryRun || !e.Finished.IsZero()) {
+		return e, nil
+	}
+	return e, err
 }

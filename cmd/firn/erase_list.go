@@ -28,7 +28,7 @@ func newEraseListCommand(c *console) *cobra.Command {
   - which nodes have confirmed that their files no longer contain the values
   - when the bucket's last backup that contains the values expires
   - which other histories in the bucket keep the values, until firn bucket delete
-  - the findings, which are signs that personal data remains
+  - the findings; the state is incomplete if they show that personal data remains
 
 A user with the erase:PREFIX permission sees only the erasures within that prefix.
 
@@ -116,6 +116,8 @@ func erasureRow(e *firn.Erasure) []output.Field {
 	}
 	if e.Finished.IsZero() {
 		state = "under way"
+	} else if e.Incomplete() {
+		state = "incomplete"
 	} else if e.Purged() {
 		state = "purged"
 	}

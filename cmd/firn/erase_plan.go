@@ -23,7 +23,7 @@ func (o *eraseOptions) requests(words []string) ([]firn.EraseRequest, error) {
 	case isTenant && len(o.streams)+len(o.subjects)+len(o.prefixes) > 0:
 		return nil, usage("--stream-prefix erases whole streams, and cannot be combined with --stream, --subject or --prefix; to limit a subject to some streams, use --prefix")
 	case isTenant:
-		r := firn.EraseRequest{StreamPrefixes: &o.streamPrefixes, DryRun: o.dryRun, Purge: o.purge, Force: o.force}
+		r := firn.EraseRequest{StreamPrefixes: &o.streamPrefixes, DryRun: o.dryRun, Purge: o.purge, Force: o.force, AcceptFindings: o.acceptFindings}
 		return []firn.EraseRequest{r}, r.Check()
 	case hasStream == hasSubject:
 		return nil, usage("specify either --stream S or --subject KEY:VALUE")
@@ -35,7 +35,7 @@ func (o *eraseOptions) requests(words []string) ([]firn.EraseRequest, error) {
 				return nil, usage("a value of --stream or --subject is empty, so nothing was erased; set a value, or omit the flag")
 			}
 			for _, prefix := range valuesOrEmpty(o.prefixes) {
-				r := firn.EraseRequest{Stream: stream, Subject: subject, Prefix: prefix, DryRun: o.dryRun, Purge: o.purge, Force: o.force}
+				r := firn.EraseRequest{Stream: stream, Subject: subject, Prefix: prefix, DryRun: o.dryRun, Purge: o.purge, Force: o.force, AcceptFindings: o.acceptFindings}
 				if err := r.Check(); err != nil {
 					return nil, err
 				}
@@ -69,6 +69,8 @@ func (o *eraseOptions) plan(s *session, requests []firn.EraseRequest) (matching 
 		switch {
 		case err == nil:
 			matching, plans = append(matching, r), append(plans, plan)
+		case len(requests) == 1 && o.dryRun && plan.Checked: // it needs --force
+			return nil, nil, errors.Join(err, printErasure(s.print, &plan, true))
 		case len(requests) == 1:
 			return nil, nil, err
 		case errors.Is(err, firn.ErrNotFound):
@@ -129,6 +131,9 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 		if streams := streamsLine(plan); streams != "" {
 			_, _ = fmt.Fprintln(s.err, "in", output.WrapList(escape.Line(streams), ", ", len("in ")))
 		}
+		if err := plan.Err(); err != nil {
+			fmt.Fprintln(s.err, escape.Line(err.Error()))
+		}
 		s.noteUnerasable(plan, o.force)
 		s.noteScope(plan, o.force)
 		_, name, _ := strings.Cut(plan.Target(), " ")
@@ -164,8 +169,8 @@ func (s *session) noteScope(e *firn.Erasure, forced bool) {
 			fmt.Fprintf(s.err, "warning: %q is the whole category %q, of all tenants that share it\n", prefix, category)
 		}
 	}
-	if len(e.StreamPrefixes) > 0 && e.SharedEvents > 0 {
-		fmt.Fprintf(s.err, "warning: the cancelled schedules also have %s for other streams; schedule those again if they are needed\n", plural(e.SharedEvents, "event"))
+	if e.SharedEvents > 0 {
+		fmt.Fprintf(s.err, "warning: this also changes or cancels %s of other subjects or streams\n", plural(e.SharedEvents, "event"))
 	}
 	if lines := matchLines(e.NearMisses); len(lines) > 0 {
 		if len(lines) > 10 {

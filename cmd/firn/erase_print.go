@@ -77,15 +77,9 @@ func typeLines(types []firn.ErasureType) (lines []string) {
 	return lines
 }
 
-// noteUnerasable warns about what may be left, about other subjects, and about snapshots that need --force.
+// noteUnerasable warns about what may be left, and about snapshots that need --force.
 func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
-	for _, t := range e.Unruled {
-		fmt.Fprintf(s.err, "warning: no rule matches %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
-	}
 	s.noteFindings(e)
-	if e.Subject != "" && e.SharedEvents > 0 && !erasesOwnItemsOnly(e) {
-		fmt.Fprintf(s.err, "warning: other subjects with the same key are in %s; they lose these fields too, unless the rule chooses the subject's own item, as in item: /guests/*/id\n", plural(e.SharedEvents, "event"))
-	}
 	if n := len(e.Unattributed); n > 0 {
 		fmt.Fprintf(s.err, "warning: snapshots of streams such as %q cover scavenged events, and nothing ties them to the subject, so they stay; if one is this person's, use firn snapshot delete STREAM --force, or erase the stream; -o json names up to 100\n", e.Unattributed[:min(n, 10)])
 	}

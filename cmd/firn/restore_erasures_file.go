@@ -23,7 +23,10 @@ func printErasureRecord(p *output.Printer, e *firn.Erasure) error {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(e); err != nil {
+	if err := encoder.Encode(struct {
+		*firn.Erasure
+		Incomplete bool `json:"incomplete,omitempty"`
+	}{e, e.Incomplete()}); err != nil {
 		return err
 	}
 	var line []byte

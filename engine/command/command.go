@@ -168,6 +168,8 @@ const (
 	// Version8 is the version after Version7. Each change that it brings has a name below.
 	Version8 = 8
 
+	VersionErasedReasons = Version8 // an Erase may remove the reasons of a group's failures
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version7

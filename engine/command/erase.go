@@ -26,8 +26,10 @@ import (
 //	salt       16 bytes
 //	snapshots  only if there are any, or a later field: uvarint count, then each: stream, uvarint
 //	           length, bytes · last, uvarint
-//	tombstones only if there are any, or accepted: uvarint count, then each: uvarint length, bytes
-//	accepted   only if it is set: 1 byte, 1
+//	tombstones only if there are any, or a later field: uvarint count, then each: uvarint length, bytes
+//	accepted   only if it is set, or there are reasons: 1 byte, 0 or 1
+//	reasons    only if there are any: uvarint count, then each: group, uvarint length, bytes · state,
+//	           1 byte · queued, 1 byte · position, uvarint · stream, uvarint length, bytes
 type Erase struct {
 	Actor []byte
 	ID    firn.ID // of the event; those of further events derive from it
@@ -59,6 +61,17 @@ type Erase struct {
 	// Accepted tombstones streams although their category is permanent. The erasure was accepted while
 	// it was not: earlier, or in the history that a restore has left. Since VersionConstraints.
 	Accepted bool
+
+	Reasons []ReasonRemoval // since VersionErasedReasons
+}
+
+// ReasonRemoval removes the reason that a consumer gave for a failure, if the group still has the [Aside].
+type ReasonRemoval struct {
+	Group    string
+	State    AsideState
+	Queued   bool
+	Position firn.Position
+	Stream   []byte
 }
 
 // Replacement is the whole record that an event has from now on.
@@ -96,20 +109,28 @@ func (e *Erase) appendBody(dst []byte) []byte {
 		dst = AppendWrites(appendYes(dst, s.Cancel), s.Writes)
 	}
 	dst = append(appendYes(dst, e.Review), e.Salt[:]...)
-	if len(e.Snapshots)+len(e.Tombstones) > 0 || e.Accepted {
+	hasAccepted := e.Accepted || len(e.Reasons) > 0
+	if len(e.Snapshots)+len(e.Tombstones) > 0 || hasAccepted {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Snapshots)))
 	}
 	for _, s := range e.Snapshots {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, s.Stream), uint64(s.Last))
 	}
-	if len(e.Tombstones) > 0 || e.Accepted {
+	if len(e.Tombstones) > 0 || hasAccepted {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Tombstones)))
 	}
 	for _, stream := range e.Tombstones {
 		dst = codec.AppendBytes(dst, stream)
 	}
-	if e.Accepted {
-		dst = appendYes(dst, true)
+	if hasAccepted {
+		dst = appendYes(dst, e.Accepted)
+	}
+	if len(e.Reasons) > 0 {
+		dst = binary.AppendUvarint(dst, uint64(len(e.Reasons)))
+	}
+	for _, r := range e.Reasons {
+		dst = appendYes(append(codec.AppendBytes(dst, r.Group), byte(r.State)), r.Queued)
+		dst = codec.AppendBytes(binary.AppendUvarint(dst, uint64(r.Position)), r.Stream)
 	}
 	return dst
 }
@@ -144,12 +165,20 @@ func (e *Erase) parseBody(r *codec.Reader) {
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		e.Tombstones = append(e.Tombstones, r.Bytes())
 	}
-	if len(r.Rest) > 0 {
-		if e.Accepted = readYes(r); !e.Accepted {
-			r.Fail("accepted")
+	if len(r.Rest) == 0 {
+		if len(e.Tombstones) == 0 {
+			r.Fail("tombstones")
 		}
-	} else if len(e.Tombstones) == 0 {
-		r.Fail("tombstones")
+		return
+	}
+	if e.Accepted = readYes(r); e.Accepted && len(r.Rest) == 0 {
+		return
+	}
+	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
+		e.Reasons = append(e.Reasons, ReasonRemoval{string(r.Bytes()), AsideState(r.Byte()), readYes(r), firn.Position(r.Uvarint()), r.Bytes()})
+	}
+	if len(e.Reasons) == 0 {
+		r.Fail("reasons")
 	}
 }
 

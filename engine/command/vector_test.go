@@ -123,6 +123,7 @@ func items() map[string][]command.Item {
 		"erase-tombstones": {&command.Erase{
 			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Tombstones: [][]byte{[]byte("order-acme-1"), []byte("order-acme-2")},
 		}},
+		"erase-reasons":  {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Reasons: []command.ReasonRemoval{{Group: "mail", State: command.AsideParked, Position: 300, Stream: []byte("order-42")}}}},
 		"erase-accepted": {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-requested"), Tombstone: []byte("account-7"), Accepted: true}},
 		"erase": {&command.Erase{
 			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
@@ -316,6 +317,9 @@ func meaning(item command.Item) []vector.Field {
 		}
 		if item.Accepted {
 			fields = append(fields, vector.F("accepted", true))
+		}
+		for _, r := range item.Reasons {
+			fields = append(fields, vector.F("group", r.Group), vector.F("state", uint64(r.State)), vector.F("queued", r.Queued), vector.F("position", r.Position), vector.F("stream", r.Stream))
 		}
 		return fields
 	case *command.RemoveSnapshots:

@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"iter"
 	"time"
 
 	"github.com/firndb/firn"
@@ -19,6 +20,11 @@ func EachParked(e *engine.Engine, group string, after firn.Position, visit func(
 		}
 	}
 	return nil
+}
+
+// Asides yields all events that a group has set aside, in any state.
+func Asides(e *engine.Engine, group string) iter.Seq2[*command.Aside, error] {
+	return scanAsides(e, group, 0, command.AsideDue, command.AsideParked, command.AsideQueued, command.AsideAhead, command.AsideDropped)
 }
 
 // Parked describes a parked event.

@@ -62,7 +62,7 @@ func (s withoutSystem) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq
 }
 
 func (g *generator) erase() operation {
-	r := firn.EraseRequest{ID: firn.DeriveID(firn.ID{2}, g.IntN(200)), DryRun: g.chance(6)}
+	r := firn.EraseRequest{ID: firn.DeriveID(firn.ID{2}, g.IntN(200)), DryRun: g.chance(6), Force: g.chance(2), AcceptFindings: g.chance(2)}
 	switch n := g.Uint64N(g.count + 1); g.IntN(10) {
 	case 0:
 		r.Stream = g.stream()
@@ -82,7 +82,7 @@ func (g *generator) erase() operation {
 		e, err := s.Store.(withoutSystem).Store.(firn.Eraser).Erase(ctx, r)
 		head := s.note(ctx)
 		if err != nil {
-			return append(s.failure(err), head...)
+			return append(append(s.failure(err), erasureLine(&e)), head...)
 		}
 		return append(answer{erasureLine(&e)}, head...)
 	}}

@@ -1,6 +1,7 @@
 package storetest
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -130,7 +131,9 @@ func (s erasureTester) testConditions() {
 		s.append(set)
 	}
 	s.erases(1, 3, firn.EraseRequest{Subject: "idle:1"})
-	s.erases(1, 1, firn.EraseRequest{Stream: "p-1"})
+	_, err := s.Erase(s.t.Context(), firn.EraseRequest{Stream: "p-1"})
+	_ = s.want(firn.ErrConflict, err) // it cancels an event for b-1
+	s.erases(1, 1, firn.EraseRequest{Stream: "p-1", Force: true})
 	for i, c := range cases {
 		info, err := s.Schedule(s.t.Context(), c.key)
 		if err != nil || info.State != c.state || strings.Join(info.Writes[1].Condition.FailIfEventsMatch[0].Tags, " ") != c.want {
@@ -169,11 +172,13 @@ func (s erasureTester) testPrefix() {
 	if err := s.SaveSnapshot(ctx, firn.Snapshot{Stream: "south-1", Fold: "f", State: []byte("1"), ReadAt: s.head()}); err != nil {
 		s.t.Fatal(err)
 	}
-	plan := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-", DryRun: true})
+	_, err := s.Erase(ctx, firn.EraseRequest{Subject: "idle:1", Prefix: "north-"})
+	_ = s.want(firn.ErrConflict, err) // idle:2 loses its data too
+	plan := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-", DryRun: true, Force: true})
 	if !slices.Equal(plan.Streams, []string{"north-1", "north-2"}) || plan.StreamCount != 2 || plan.SharedEvents != 1 {
 		s.t.Errorf("the dry run is %s", erasureLine(&plan))
 	}
-	north := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-"})
+	north := s.erases(1, 1, firn.EraseRequest{Subject: "idle:1", Prefix: "north-", Force: true})
 	s.ends(firn.ScheduleCancelled, "north")
 	for _, key := range []string{"south", "reminder"} {
 		if info, err := s.Schedule(ctx, key); err != nil || info.State != firn.SchedulePending {
@@ -203,8 +208,11 @@ func (s erasureTester) testFindings() {
 	d.Data, d.Metadata = []byte(`{"name":"Ada Vale"}`), []byte(`{"imported":{"who":"Ada Vale"}}`)
 	s.append(firn.To("a-1", firn.Any, d))
 	want := firn.ErasureFinding{Kind: firn.FindingValueRemains, Type: "Paid", Path: "metadata /imported/who", Events: 1, Positions: []firn.Position{s.head()}}
+	if e, err := s.Erase(s.t.Context(), firn.EraseRequest{Subject: "idle:1", Force: true}); !errors.Is(err, firn.ErrIncomplete) || !e.Finished.IsZero() {
+		s.t.Errorf("an erasure that would lose track of a value gives %s, %v", erasureLine(&e), err)
+	}
 	for _, dryRun := range []bool{true, false, false} {
-		if e := s.erases(1, 0, firn.EraseRequest{Subject: "idle:1", DryRun: dryRun}); len(e.Findings) != 1 || !e.Findings[0].Equal(want) {
+		if e := s.erases(1, 0, firn.EraseRequest{Subject: "idle:1", DryRun: dryRun, AcceptFindings: true}); len(e.Findings) != 1 || !e.Findings[0].Equal(want) {
 			s.t.Errorf("the erasure is %s", erasureLine(&e))
 		}
 	}

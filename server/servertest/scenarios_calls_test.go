@@ -60,7 +60,7 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 	case "scavenge":
 		return p.db.Scavenge(p.ctx, firn.NewID(), nil)
 	case "erase":
-		e, err := p.db.Erase(p.ctx, firn.EraseRequest{ID: scenarioCommand(s.CommandID), Stream: s.Stream, Subject: s.Subject, Prefix: s.Prefix, DryRun: s.DryRun, Purge: s.Purge})
+		e, err := p.db.Erase(p.ctx, firn.EraseRequest{ID: scenarioCommand(s.CommandID), Stream: s.Stream, Subject: s.Subject, Prefix: s.Prefix, DryRun: s.DryRun, Purge: s.Purge, Force: s.Force, AcceptFindings: s.AcceptFindings})
 		return scenarioErasure(e), err
 	case "erasures":
 		return mapAll(p.db.Erasures(p.ctx, firn.Consistency{}), scenarioErasure)

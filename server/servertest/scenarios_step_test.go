@@ -49,6 +49,9 @@ type scenarioStep struct {
 	Subject string
 	DryRun  bool `json:"dry_run"`
 	Purge   bool
+	Force   bool
+
+	AcceptFindings bool `json:"accept_findings"`
 
 	Kind, Name, Source, SQL string
 	Args                    []any

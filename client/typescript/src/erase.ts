@@ -1,4 +1,4 @@
-import { InvalidError } from "./errors.js";
+import { FirnError, InvalidError } from "./errors.js";
 import { commandUuid, newId } from "./ids.js";
 import { parseTime } from "./time.js";
 import type { Transport } from "./transport.js";
@@ -21,9 +21,11 @@ export interface EraseOptions extends CallOptions {
   dryRun?: boolean;
   /** Also wait while the nodes clean their files. */
   purge?: boolean;
-  /** Accept that states lose hidden events which only a snapshot has. */
+  /** Also change other people's or tenants' data, and let states lose hidden events. */
   force?: boolean;
-  /** A repetition with the same id returns the first erasure. */
+  /** Succeed although personal data seems to remain, instead of throwing an `IncompleteError`. */
+  acceptFindings?: boolean;
+  /** A repetition with the same id returns the first erasure, unless that has failed. */
   commandId?: string;
 }
 
@@ -75,12 +77,14 @@ export interface Erasure {
   /** The subject's events that stay as they are, because no rule fits them. */
   unruled: ErasureType[];
   findings: ErasureFinding[];
+  /** Personal data remains, and nobody has accepted that. */
+  incomplete: boolean;
   /** The node has looked for findings. Earlier releases did not. */
   checked: boolean;
   /** The first 100 of `streamCount` streams that would change; only in a dry run. */
   streams: string[];
   streamCount: number;
-  /** Events that would change, and have another subject with the same key; only in a dry run. */
+  /** Events of other subjects or streams that would be changed or cancelled; only in a dry run. */
   sharedEvents: number;
   /** Streams whose snapshots cover hidden events; only in a dry run. */
   needsForce: string[];
@@ -108,15 +112,23 @@ export async function erase(transport: Transport, target: EraseTarget, options: 
     throw new InvalidError("prefix is empty; pass a value, or omit it to erase in all streams");
   }
   const { dryRun, purge, force, commandId } = options;
+  const accepts = options.acceptFindings || undefined; // an older node refuses the field
   const id = commandId === undefined ? newId() : await commandUuid(commandId);
   // The erasure has no time limit, so a short request first leaves a node that hangs.
   await transport.send({ path: "erasures", params: { limit: 1, local: true } }, options);
   // The node refuses unknown members, so a dryRun that was put into the target erases nothing.
   const { streamPrefixes, ...others } = target;
-  const selected = { ...others, stream_prefixes: streamPrefixes };
+  const selected = { ...others, stream_prefixes: streamPrefixes, accept_findings: accepts };
   const body = { ...selected, id: dryRun ? undefined : id, dry_run: dryRun, purge, force };
   const call = { method: "POST", path: "erase", body, ids: dryRun ? undefined : [id], long: true };
-  return decodeErasure(await transport.send(call, options));
+  try {
+    return decodeErasure(await transport.send(call, options));
+  } catch (error) {
+    if (error instanceof FirnError && error.erasure) {
+      error.erasure = decodeErasure({ ...error.erasure });
+    }
+    throw error;
+  }
 }
 
 export async function* erasures(transport: Transport, options: ErasuresOptions) {
@@ -134,6 +146,7 @@ function decodeErasure({ id, rules: _, nodes = [], ...rest }: Wire): Erasure {
     types: [],
     unruled: [],
     findings: [],
+    incomplete: false,
     checked: false,
     streams: [],
     stream_count: 0,

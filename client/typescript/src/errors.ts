@@ -1,3 +1,4 @@
+import type { Erasure } from "./erase.js";
 import type { Expectation, Position, Recorded, Revision } from "./types.js";
 
 /** `safe`: nothing was done. `same-ids`: it may have been done. `no`: it would fail again. */
@@ -45,6 +46,7 @@ export interface ErrorDetails {
   constraint?: FailedConstraint;
   positions?: Position[];
   ids?: string[];
+  erasure?: Erasure;
   cause?: unknown;
 }
 
@@ -62,6 +64,8 @@ export class FirnError extends Error {
   readonly stream: string | undefined;
   readonly positions: Position[];
   readonly ids: string[];
+  /** The record of an erasure that has failed, or the plan of one that was refused. */
+  declare erasure?: Erasure;
 
   constructor(message: string, details: ErrorDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -73,6 +77,7 @@ export class FirnError extends Error {
     this.stream = details.stream;
     this.positions = details.positions ?? [];
     this.ids = details.ids ?? [];
+    if (details.erasure) this.erasure = details.erasure;
   }
 }
 
@@ -228,6 +233,12 @@ export class DeletedSinceError extends FirnError {
   static override readonly kind = "deleted-since";
 }
 
+/** An `erasure` has left personal data, or would. */
+export class IncompleteError extends FirnError {
+  static override readonly kind = "incomplete";
+  declare erasure: Erasure;
+}
+
 const classes: (typeof FirnError)[] = [
   InternalError,
   InvalidError,
@@ -254,6 +265,7 @@ const classes: (typeof FirnError)[] = [
   StaleError,
   ProgramError,
   DeletedSinceError,
+  IncompleteError,
 ];
 
 /** Returns the error of a problem document or a `failure` message. Other text is a proxy's. */

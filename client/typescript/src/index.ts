@@ -24,6 +24,7 @@ export {
   FirnError,
   ForbiddenError,
   IdReusedError,
+  IncompleteError,
   InternalError,
   InvalidError,
   NoSpaceError,

@@ -89,6 +89,7 @@ const conclusive = new Set([
   "id-reused",
   "partial-repeat",
   "deleted-since",
+  "incomplete",
   "already-exists",
   "not-found",
   "deleted",

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/erased"
+	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
@@ -19,6 +20,9 @@ import (
 func (a *Applier) erase(micros int64, item *command.Erase) (command.Result, error) {
 	replacements, err := a.evaluateErase(item)
 	if err != nil {
+		return command.Result{}, err
+	}
+	if err := groups.RemoveReasons(a.store.ApplyDB(), a.batch, item.Reasons); err != nil {
 		return command.Result{}, err
 	}
 	ids := 0
@@ -66,7 +70,7 @@ func tombstonesOf(item *command.Erase) [][]byte {
 func erasesEvents(x *command.Entry) bool {
 	return slices.ContainsFunc(x.Items, func(item command.Item) bool {
 		step, ok := item.(*command.Erase)
-		return ok && len(step.Events) > 0
+		return ok && len(step.Events)+len(step.Reasons) > 0
 	})
 }
 
@@ -93,6 +97,8 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 		return nil, firn.Errorf(firn.ErrInvalid, "an erasure needs cluster version %d; upgrade and start every node first", command.VersionErasure)
 	case len(item.Tombstones) > 0 && a.version < command.VersionTenantErasure:
 		return nil, firn.Errorf(firn.ErrInvalid, "an erasure of several streams needs cluster version %d; upgrade and start every node first", command.VersionTenantErasure)
+	case len(item.Reasons) > 0 && (a.version < command.VersionErasedReasons || len(item.Schedules) > 0):
+		return nil, firn.Errorf(firn.ErrInvalid, "removing reasons needs cluster version %d, and a step without schedules", command.VersionErasedReasons)
 	case item.ID.IsZero() || len(item.Type) == 0:
 		return nil, firn.Errorf(firn.ErrInvalid, "a step of an erasure has no id or no type")
 	case item.Defined != a.definitions.At:

@@ -31,6 +31,9 @@ func (d *printer) erase(l *dump.Line, item *command.Erase) {
 	if len(item.Tombstones) > 0 {
 		l.Uint("tombstones", uint64(len(item.Tombstones)))
 	}
+	if len(item.Reasons) > 0 {
+		l.Uint("reasons", uint64(len(item.Reasons)))
+	}
 	if item.Accepted {
 		l.Flag("accepted", true)
 	}

@@ -3,15 +3,17 @@ package groups
 import (
 	"bytes"
 	"errors"
+	"slices"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Eraser removes the reasons that consumers gave for failures with events that are gone or erased,
-// because a reason often quotes the event. Each node does so by itself: Applier never
-// reads a reason.
+// because a reason often quotes the event. Each node does so by itself: nothing that
+// apply writes depends on a stored reason.
 type Eraser struct {
 	DB          pebbledb.DB
 	Lost        func(*command.Aside) (bool, error) // whether its event is gone or erased
@@ -80,4 +82,37 @@ func (e *Eraser) forgetReason(key []byte) error {
 		a.Reason = nil
 		return e.DB.Set(key, AppendAside(nil, &a))
 	})
+}
+
+// RemoveReasons applies the removals of an erasure's step. The batch must have begun with the step's entry, so
+// that all nodes read the same asides in db. If that entry has changed one of them, the step is a conflict.
+func RemoveReasons(db pebbledb.Reader, b pebbledb.Batch, removals []command.ReasonRemoval) error {
+	if len(removals) == 0 {
+		return nil
+	}
+	var all []string
+	for _, r := range removals {
+		all = append(all, string(AppendKeyOf(nil, r.Group, &command.Aside{State: r.State, Queued: r.Queued, Position: r.Position, Stream: r.Stream})))
+	}
+	changed := false
+	err := b.Each(func(op pebbledb.Op, key []byte) {
+		changed = changed || key[0] == keys.PrefixGroup && (op == pebbledb.OpDeleteRange || slices.Contains(all, string(key)))
+	})
+	if err != nil {
+		return err
+	}
+	if changed {
+		return firn.Errorf(firn.ErrConflict, "a consumer group has changed since the step of the erasure was computed")
+	}
+	for _, key := range all {
+		a, found, err := aside(db, []byte(key))
+		if found { // whether or not this node has removed the reason by itself
+			a.Reason = nil
+			err = b.Set([]byte(key), AppendAside(nil, &a))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

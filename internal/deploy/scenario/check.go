@@ -130,7 +130,7 @@ func events(ctx context.Context, db *server.Embedded, stream string) (any, error
 	return all, nil
 }
 
-// erase fails if the erasure has a sign that it has left personal data, as firn erase --strict does.
+// erase fails if the erasure has a sign that it has left personal data, even an uncertain one.
 func erase(ctx context.Context, db *server.Embedded, subject string) error {
 	done, err := db.Eraser().Erase(ctx, firn.EraseRequest{Subject: subject})
 	if err != nil {

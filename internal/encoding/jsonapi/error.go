@@ -44,6 +44,10 @@ func Error(err error, more ...jsonline.Member) []byte {
 		text, _ := json.Marshal(e.Constraint) // strings and numbers
 		o.JSON("constraint", text)
 	}
+	if e.Erasure != nil {
+		text, _ := json.Marshal(ErasureOf(e.Erasure)) // its rules are valid JSON
+		o.JSON("erasure", text)
+	}
 	if e.Leader != "" {
 		o.String("leader", e.Leader)
 	}
@@ -88,6 +92,8 @@ type Problem struct {
 	IDs        []firn.ID             `json:"ids,omitempty"`
 	Condition  *firn.ConditionError  `json:"condition,omitempty"`
 	Constraint *firn.ConstraintError `json:"constraint,omitempty"`
+	// The record of an erasure that has failed, or the plan of one that was refused
+	Erasure *Erasure `json:"erasure,omitempty"`
 	// The node's history id, if it refuses the credentials of a request that names its cluster
 	History string `json:"history,omitempty"`
 }
@@ -96,6 +102,9 @@ type Problem struct {
 func (p *Problem) Err() *firn.Error {
 	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs, Final: p.Final}
 	e.Condition, e.Constraint = p.Condition, p.Constraint
+	if p.Erasure != nil {
+		e.Erasure = &p.Erasure.Erasure
+	}
 	if p.Expected != nil && p.Actual != nil {
 		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}
 	}

@@ -65,6 +65,7 @@ components:
             deleted: {type: boolean}
             condition: {$ref: FailedCondition}
             constraint: {$ref: FailedConstraint}
+            erasure: {$ref: Erasure}
             leader: {type: string, description: The leader's address for clients over TCP}
             positions: {type: array, items: {type: integer}}
             ids: {type: array, items: {type: string, format: uuid}}

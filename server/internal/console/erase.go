@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -13,6 +14,7 @@ type eraseView struct {
 	Kind, Name   string // "stream" or "subject", and which
 	Prefix       string
 	Purge, Force bool
+	Accept       bool
 	ID           firn.ID // of the form, so that sending it twice erases once
 
 	Example string // a subject to try; "": none was found
@@ -20,6 +22,7 @@ type eraseView struct {
 	Plan    *jsonapi.Erasure // the dry run
 	Done    *jsonapi.Erasure // what the viewer has just erased
 	Problem error
+	Harmful bool // the plan is refused unless it is forced
 
 	Erasures []jsonapi.Erasure // the newest first
 	Total    int
@@ -29,7 +32,7 @@ type eraseView struct {
 func newEraseView(v *visit) *eraseView {
 	return &eraseView{
 		Kind: cmp.Or(v.param("kind"), "subject"), Name: v.param("name"), Prefix: v.param("prefix"), ID: firn.NewID(),
-		Purge: v.param("purge") != "", Force: v.param("force") != "",
+		Purge: v.param("purge") != "", Force: v.param("force") != "", Accept: v.param("accept") != "",
 	}
 }
 
@@ -43,6 +46,8 @@ func (e *eraseView) show(v *visit) (answer, error) {
 		plan, err := e.send(v, firn.EraseRequest{DryRun: true})
 		if e.Problem = cmp.Or(e.Problem, err); err == nil {
 			e.Plan = &plan
+		} else if record := recordIn(err); record != nil {
+			e.Plan, e.Harmful = new(jsonapi.ErasureOf(record)), isAny(err, firn.ErrConflict)
 		}
 	} else if e.Done == nil && !v.viewer.NoEvents {
 		e.Example = v.exampleSubject()
@@ -59,11 +64,21 @@ func submitErase(v *visit) (answer, error) {
 		e.Problem = firn.Errorf(firn.ErrInvalid, "nothing was erased, because you typed %.80q and not %.80q", v.param("confirm"), e.Name)
 		return e.show(v)
 	}
-	done, err := e.send(v, firn.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force})
-	if e.Problem = err; err != nil {
+	done, err := e.send(v, firn.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force, AcceptFindings: e.Accept})
+	if record := recordIn(err); record != nil && !record.Finished.IsZero() {
+		done.ID = record.ID // the page shows its failure
+	} else if e.Problem = err; err != nil {
 		return e.show(v)
 	}
 	return redirect(link("erase", params{"done": done.ID})), nil
+}
+
+// recordIn returns the record or the plan that an error has, or nil.
+func recordIn(err error) *firn.Erasure {
+	if failed, ok := errors.AsType[*firn.Error](err); ok {
+		return failed.Erasure
+	}
+	return nil
 }
 
 func (e *eraseView) send(v *visit, r firn.EraseRequest) (jsonapi.Erasure, error) {
@@ -96,7 +111,7 @@ func (e *eraseView) list(v *visit) error {
 		return slices.IndexFunc(all, func(x jsonapi.Erasure) bool { return x.ID.String() == v.param(param) })
 	}
 	if i := index("done"); i >= 0 {
-		e.Done = &all[i]
+		e.Done, e.Problem = &all[i], cmp.Or(e.Problem, all[i].Err())
 	}
 	if e.Total, e.Erasures = len(all), all[index("before")+1:]; len(e.Erasures) > eventsPerPage {
 		e.Erasures = e.Erasures[:eventsPerPage]

@@ -15,7 +15,7 @@ func errorPage(err error) page {
 		p.status, p.Title = http.StatusNotFound, "Not found"
 	case isAny(err, firn.ErrDeleted, firn.ErrTombstoned):
 		p.status, p.Title = http.StatusGone, "This stream was deleted"
-	case isAny(err, firn.ErrConflict, firn.ErrAlreadyExists):
+	case isAny(err, firn.ErrConflict, firn.ErrAlreadyExists, firn.ErrIncomplete):
 		p.status, p.Title = http.StatusConflict, "Something has changed in the meantime"
 	case isAny(err, firn.ErrForbidden):
 		p.status, p.Title = http.StatusForbidden, "You do not have access"

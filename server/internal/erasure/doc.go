@@ -5,9 +5,9 @@
 // erasure that another has begun:
 //
 //	requested  what to erase, and by which rules. A stream is tombstoned in this step
-//	applied    some schedules or events are replaced, or streams tombstoned; any number of these
+//	applied    some schedules or events are replaced, reasons removed, or streams tombstoned; any number of these
 //	finished   no read shows the values; with the findings of the check (check.go)
-//	repeated   a later request has found nothing to change, or the values are in the log again (resent.go)
+//	repeated   a later request has changed nothing or accepted the findings, or the values are in the log again (resent.go)
 //	purging    the nodes are to clean their files of all finished erasures
 //	purged     some nodes have confirmed that
 //	unpurged   a node gets a copy of files that are not clean, and must confirm again

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +18,10 @@ import (
 // Eraser makes the erasures of one store, one at a time.
 type Eraser struct {
 	*Ledger
+
+	// Tenancy returns what views and permissions say about tenants. It may be nil.
+	Tenancy func() Tenancy
+
 	propose func(context.Context, command.Item) error
 	now     func() time.Time
 	turn    chan struct{} // has an element while steps are computed and proposed
@@ -85,7 +91,7 @@ func (s *steps) take(ctx context.Context, typ string, data *step, item *command.
 // Plan returns what a request would change, or why it would be refused. It counts the events
 // that some groups have yet to handle.
 func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group) (firn.Erasure, error) {
-	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix, StreamPrefixes: streamPrefixesOf(r)}
+	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix, StreamPrefixes: streamPrefixesOf(r), Accepted: r.AcceptFindings}
 	t, err := x.target(ctx, &e)
 	if err == nil && t.tenant != nil {
 		err = t.tenant.plan(ctx, &e, &r)
@@ -95,9 +101,6 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	}
 	if err == nil {
 		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
-	}
-	if err == nil && t.balances != nil {
-		err = t.checkBalances(ctx, x.now())
 	}
 	if err != nil {
 		return firn.Erasure{}, err
@@ -110,6 +113,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 		return firn.Erasure{}, err
 	} else if e.Repeated {
 		e.ID = earlier.ID
+		e.Accepted = e.Accepted || earlier.Accepted && slices.EqualFunc(earlier.Findings, e.Findings, firn.ErasureFinding.Equal)
 		return e, nil
 	}
 	if work, err := t.hasWork(ctx, &e, x.now()); err != nil {
@@ -120,7 +124,29 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	if err := t.checkPermanent(ctx, &e, x.now()); err != nil {
 		return firn.Erasure{}, err
 	}
-	return e, nil
+	return e, x.checkHarm(ctx, t, &e, &r)
+}
+
+// checkHarm refuses a plan that needs force, or after which remaining values could not be found.
+func (x *Eraser) checkHarm(ctx context.Context, t *target, e *firn.Erasure, r *firn.EraseRequest) error {
+	var reasons []string
+	if x.Tenancy != nil && len(t.reach.tagged) > 1 {
+		if one, other, spans := x.Tenancy().spanned(t.reach.tagged); spans {
+			reasons = append(reasons, fmt.Sprintf("the subject is in the streams of several tenants, such as %q and %q, where it may be different people; limit the erasure to one tenant's prefix", one, other))
+		}
+	}
+	if t.balances != nil {
+		err := t.checkBalances(ctx, x.now())
+		if unbalanced, ok := errors.AsType[*firn.Error](err); ok && unbalanced.Kind == firn.ErrConflict {
+			if refusal := e.Refusal(r, reasons...); errors.Is(refusal, firn.ErrConflict) {
+				unbalanced.Message += ". For a further reason, " + refusal.Error()
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return e.Refusal(r, reasons...)
 }
 
 // Erase makes an erasure, and returns its id. repeated says that it was made before: under the same
@@ -133,7 +159,10 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 				return err
 			}
 		}
-		return s.finishAll(ctx)
+		if err := s.finishAll(ctx); err != nil || !r.AcceptFindings {
+			return err
+		}
+		return s.accept(ctx, actor, id)
 	})
 	return id, repeated, err
 }
@@ -145,20 +174,20 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 	if err == nil && !known.ID.IsZero() && !same {
 		err = firn.Errorf(firn.ErrIDReused, "the erasure id %s was already used for another stream, subject or prefix; use a new id", r.ID)
 	}
-	if err != nil || !known.ID.IsZero() {
+	hasFailed := !known.Finished.IsZero() && known.Err() != nil // its rules may be corrected by now
+	if err != nil || !known.ID.IsZero() && !hasFailed {
 		return known.ID, true, err
 	}
 	e, err := s.Plan(ctx, r)
-	if err == nil && len(e.NeedsForce) > 0 && !r.Force {
-		err = errNeedsForce(&e)
-	}
 	if err == nil && e.Repeated {
 		err = s.repeat(ctx, actor, &e, &r)
 	}
 	if err != nil || e.Repeated {
 		return e.ID, e.Repeated, err
 	}
-	e.ID, e.Actor = r.ID, actor
+	if e.ID, e.Actor = r.ID, actor; hasFailed {
+		e.ID = firn.DeriveID(r.ID, int(e.Through))
+	}
 	if err := s.request(ctx, &e, false); err != nil {
 		return firn.ID{}, false, err
 	}

@@ -62,6 +62,11 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 	if err := check.eachStored(ctx, through, check.before); err != nil {
 		return err
 	}
+	// Before the events, so that a leader that takes over can still search for the values.
+	inReasons, err := b.removeReasons(ctx, check)
+	if err != nil {
+		return err
+	}
 	if err := b.eraseEvents(ctx, t, through); err != nil {
 		return err
 	}
@@ -81,7 +86,7 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 	if err != nil {
 		return err
 	}
-	findings = append(findings, inActors...)
+	findings = slices.Concat(findings, inActors, inReasons)
 	data := step{Erasure: e.ID, Through: through, Unruled: t.unruled, Unattributed: t.unattributed}
 	data.Findings, data.Checked = t.withNoEvents(findings, t.found || resumed), true
 	return s.take(ctx, typeFinished, &data, &command.Erase{Actor: []byte(e.Actor)})

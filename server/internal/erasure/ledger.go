@@ -50,6 +50,9 @@ type step struct {
 	Findings []firn.ErasureFinding `json:"findings,omitempty"`
 	Checked  bool                  `json:"checked,omitempty"`
 
+	// repeated: a caller has accepted the findings. That holds until they change
+	Accepted bool `json:"accepted,omitempty"`
+
 	// repeated: the request, if it waits for a purge. Only a later purge counts for the erasure then
 	PurgeRequest firn.ID `json:"purge_request,omitzero"`
 
@@ -150,6 +153,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		l.finished.add(&known.Erasure)
 		l.needPurge(e.Time)
 	case typeRepeated:
+		known.Accepted = s.Accepted || known.Accepted && slices.EqualFunc(known.Findings, s.Findings, firn.ErasureFinding.Equal)
 		known.Findings, known.Checked = s.Findings, s.Checked
 		if !s.PurgeRequest.IsZero() {
 			known.finishedAt, known.purgeRequests = e.Position, append(known.purgeRequests, s.PurgeRequest)

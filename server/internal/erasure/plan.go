@@ -19,7 +19,9 @@ const namedStreamsMax = 100
 // reach is whom the changes of a plan concern.
 type reach struct {
 	streams map[string]bool
-	shared  uint64 // events that have other subjects too
+	shared  uint64   // events of others
+	tagged  []string // the streams with the subject's events, whether or not these change
+	reasons int      // of consumers' failures
 }
 
 func (r *reach) add(stream string, shared bool) {
@@ -38,8 +40,8 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, group
 			return err
 		}
 		e.Schedules++
-		if c.Cancel && t.tenant != nil {
-			t.reach.shared += t.tenant.eventsOfOthers(c.Writes)
+		if c.Cancel {
+			t.reach.shared += c.eventsOfOthers
 		}
 	}
 	e.Through, _ = t.engine.Head()
@@ -83,19 +85,27 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, group
 	}
 	streams := slices.Sorted(maps.Keys(t.reach.streams))
 	e.Streams, e.StreamCount, e.SharedEvents = streams[:min(len(streams), namedStreamsMax)], uint64(len(streams)), t.reach.shared
-	findings, err := t.newCheck(false, nil).predict(ctx, e.Through)
+	check := t.newCheck(false, nil)
+	findings, err := check.predict(ctx, e.Through)
 	if err != nil {
 		return err
 	}
+	reasons, inReasons, err := check.reasons(ctx)
+	if err != nil {
+		return err
+	}
+	if check != nil {
+		t.reach.tagged, t.reach.reasons = check.Streams(), len(reasons)
+	}
 	inActors, err := t.finishActorCheck(ctx)
-	findings = append(findings, inActors...)
+	findings = slices.Concat(findings, inActors, inReasons)
 	e.Findings, e.Checked = t.withNoEvents(findings, t.found), true
 	return err
 }
 
 // repeats reports whether an earlier erasure has done all that a planned one would, also for backups.
 func (t *target) repeats(ctx context.Context, e, earlier *firn.Erasure) (bool, error) {
-	if changesAnything(e) || earlier.ID.IsZero() {
+	if changesAnything(e) || t.reach.reasons > 0 || earlier.ID.IsZero() {
 		return false, nil
 	}
 	covered := earlier.Through
@@ -124,7 +134,7 @@ func changesAnything(e *firn.Erasure) bool {
 // hasWork reports whether a planned erasure would change anything, here or in a backup.
 func (t *target) hasWork(ctx context.Context, e *firn.Erasure, now time.Time) (bool, error) {
 	erasedUnderOtherPrefix := t.found && len(t.history) > 0
-	if changesAnything(e) || erasedUnderOtherPrefix {
+	if changesAnything(e) || t.reach.reasons > 0 || erasedUnderOtherPrefix {
 		return true, nil
 	}
 	if t.tenant != nil { // its streams were erased one by one, but backups may have others
@@ -167,10 +177,4 @@ func hints(e *firn.Erasure) (text string) {
 		}
 	}
 	return text
-}
-
-func errNeedsForce(e *firn.Erasure) error {
-	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the values may be in a snapshot of %q that also covers hidden events, and the stream's state would lose those. Force the erasure to accept that; a dry run lists all such streams", slices.Min(e.NeedsForce))
-	err.Stream = slices.Min(e.NeedsForce)
-	return err
 }

@@ -36,3 +36,12 @@ func (s *steps) repeat(ctx context.Context, actor string, e *firn.Erasure, r *fi
 	}
 	return s.take(ctx, typeRepeated, &data, &command.Erase{Actor: []byte(actor)})
 }
+
+// accept records that the findings of a finished erasure are no failure.
+func (s *steps) accept(ctx context.Context, actor string, id firn.ID) error {
+	e, err := s.Find(ctx, id, nil)
+	if err != nil || e.Err() == nil {
+		return err
+	}
+	return s.take(ctx, typeRepeated, &step{Erasure: id, Findings: e.Findings, Checked: e.Checked, Accepted: true}, &command.Erase{Actor: []byte(actor)})
+}

@@ -17,6 +17,8 @@ import (
 type scheduleChange struct {
 	command.ScheduleReplacement
 	losesGuard bool // it is cancelled because a condition loses a tag, and has had no match so far
+
+	eventsOfOthers uint64 // for streams that stay, or of another subject with the same key
 }
 
 // schedules yields the schedules that have events or tags of the target, with these erased.
@@ -93,7 +95,11 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 			} else {
 				erased.Event = e
 			}
-			tags.own = tags.own || t.owns(&e)
+			if t.owns(&e) {
+				tags.own = true
+			} else if t.subject == "" || t.rules.OtherSubjects(&e, t.subject) {
+				c.eventsOfOthers++
+			}
 			if len(conditions) > 0 {
 				tags.lost.add(erased.lostTags)
 				tags.kept.add(t.tagsOf(&erased.Event))

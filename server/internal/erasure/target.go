@@ -234,7 +234,7 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 	c.lostTags = slices.DeleteFunc(before, func(tag string) bool { return slices.Contains(after, tag) })
 	changed = !bytes.Equal(record.EncodeDraft(e), record.EncodeDraft(&c.Event))
 	if changed && t.reach != nil {
-		t.reach.add(e.Stream, t.subject != "" && t.rules.OtherSubjects(e, t.subject))
+		t.reach.add(e.Stream, t.subject != "" && t.rules.ChangesOthers(e, t.subject))
 	}
 	return c, changed
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/access"
 )
 
@@ -58,16 +57,6 @@ func errEndsInWord(prefix string, matches []firn.ErasureMatch) error {
 		names = append(names, fmt.Sprintf("%q (%d)", m.Prefix, m.Streams))
 	}
 	return firn.Errorf(firn.ErrInvalid, "nothing was erased: the prefix %q does not end in a separator, so it can match other tenants. It matches streams such as %s; add the separator, or force the erasure", prefix, strings.Join(names, ", "))
-}
-
-// eventsOfOthers counts a schedule's events for streams that stay.
-func (t *tenant) eventsOfOthers(writes []command.Write) (events uint64) {
-	for _, w := range writes {
-		if !t.has(string(w.Stream)) {
-			events += uint64(len(w.Records))
-		}
-	}
-	return events
 }
 
 // nearMisses counts the other streams whose names resemble the prefixes.

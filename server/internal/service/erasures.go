@@ -10,10 +10,13 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/erasure"
+	"github.com/firndb/firn/server/internal/security"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 // PurgeWithinDefault is the time within which nodes clean their files after an erasure.
@@ -37,7 +40,38 @@ func (s *Service) newEraser(r *Replica) *erasure.Eraser {
 	if trusted := s.options.Access.Issuers; trusted != nil {
 		x.AllowsEmail = trusted.AllowsEmail
 	}
+	x.Tenancy = func() erasure.Tenancy { return tenancyOf(r.Engine) }
 	return x
+}
+
+// tenancyOf leaves out the definitions that cannot be read, which have no effect.
+func tenancyOf(e *engine.Engine) erasure.Tenancy {
+	t := erasure.NewTenancy()
+	views, _ := e.Definitions(command.ClassView)
+	for i := range views {
+		body := bodyOf(&views[i])
+		if d, err := definition.Parse([]byte(body.Source), body.Numbers == ""); err == nil && d.Tenants != nil {
+			for _, head := range d.Tenants.Heads {
+				t.AddPattern(head, d.Tenants.End)
+			}
+		}
+	}
+	roles, _ := e.Definitions(command.ClassRole)
+	for _, d := range roles {
+		if rules, err := firn.ParseRules(d.Body); err == nil {
+			t.AddRules(rules.Allow)
+		}
+	}
+	users, _ := e.Definitions(command.ClassUser)
+	for _, d := range users {
+		if u, err := security.ParseUser(d.Name, d.Body); err == nil {
+			for _, prefix := range u.Streams {
+				u.Rules.Allow = append(u.Rules.Allow, firn.Rule{Prefix: prefix})
+			}
+			t.AddRules(u.Rules.Allow)
+		}
+	}
+	return t
 }
 
 // members returns the ids of the cluster's nodes, and of those that are up.
@@ -99,9 +133,12 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	}
 	members, _ := b.members()
 	e, err := b.eraser.Find(ctx, id, members)
+	if err != nil {
+		return firn.Erasure{}, err
+	}
 	e.Repeated = repeated
 	s.options.Node.NameOtherHistories(&e)
-	return e, err
+	return e, e.Err()
 }
 
 // planErasure makes a dry run.
@@ -117,8 +154,11 @@ func (b *background) planErasure(ctx context.Context, r firn.EraseRequest) (firn
 		groups[i] = erasure.Group{Group: g, WithDeleted: b.service.groupWithDeleted(&g)}
 	}
 	e, err := b.eraser.Plan(ctx, r, groups...)
-	e.GroupsChecked = err == nil
-	return e, err
+	if err != nil {
+		return e, err
+	}
+	e.GroupsChecked = true
+	return e, e.Err()
 }
 
 // Erasures is [firn.Eraser.Erasures].

@@ -17,13 +17,15 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 		return firn.Erasure{}, err
 	}
 	e, err := g.s.Erase(ctx, who.Name, r, progress)
-	if !who.seesAllErasures() {
-		e.Rules = nil
+	if err == nil {
+		err = g.hideOthers(ctx, who, &e)
+	} else if record := asError(err).Erasure; record != nil {
+		if err := g.hideOthers(ctx, who, record); err != nil {
+			return firn.Erasure{}, err
+		}
+		e = *record
 	}
 	if r.DryRun {
-		if err == nil {
-			err = g.hideOthers(ctx, who, &e)
-		}
 		return e, err
 	}
 	action := "erase " + r.Stream + r.Subject
@@ -36,8 +38,11 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 	return e, g.auditAction(who, action, err)
 }
 
-// hideOthers takes from a dry run the names of streams and groups that the caller may not know.
+// hideOthers takes from a record the rules, and the names of streams and groups, that the caller may not know.
 func (g Guard) hideOthers(ctx context.Context, who principal, e *firn.Erasure) error {
+	if !who.seesAllErasures() {
+		e.Rules = nil
+	}
 	if !who.CoversAll(firn.RightErase, "") {
 		e.NearMisses = slices.DeleteFunc(e.NearMisses, func(m firn.ErasureMatch) bool { return !who.CoversAll(firn.RightErase, m.Prefix) })
 	}

@@ -92,6 +92,7 @@ var statusOf = map[firn.Kind]int{
 	firn.ErrStale:           http.StatusConflict,
 	firn.ErrProgram:         http.StatusUnprocessableEntity,
 	firn.ErrDeletedSince:    http.StatusConflict,
+	firn.ErrIncomplete:      http.StatusConflict,
 }
 
 // refusal is an error with a more specific status than that of its kind.

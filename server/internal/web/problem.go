@@ -34,6 +34,9 @@ func problem(err error, status int) []byte {
 	if c := e.Conflict; c != nil {
 		p.Expected, p.Actual, p.Deleted = &jsonapi.Expectation{Expectation: c.Expected}, &jsonapi.Expectation{Expectation: c.Actual}, c.Deleted
 	}
+	if e.Erasure != nil {
+		p.Erasure = new(jsonapi.ErasureOf(e.Erasure))
+	}
 	if refusal, ok := errors.AsType[*refusalWithHistory](err); ok {
 		p.History = refusal.history
 	}

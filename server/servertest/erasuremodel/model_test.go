@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"iter"
 	"math/rand/v2"
 	"sync/atomic"
@@ -85,15 +86,19 @@ func (s *store) Erase(ctx context.Context, r firn.EraseRequest) (firn.Erasure, e
 	defer s.stopped.Store(nil)
 	x := erasure.New(s.Engine(), s.propose, s.now)
 	if r.ID = cmp.Or(r.ID, firn.NewID()); r.DryRun {
-		return x.Plan(ctx, r)
+		plan, err := x.Plan(ctx, r)
+		return plan, cmp.Or(err, plan.Err())
 	}
 	id, repeated, err := x.Erase(ctx, "", r)
+	if refused, ok := errors.AsType[*firn.Error](err); ok && refused.Erasure != nil {
+		return *refused.Erasure, err
+	}
 	if err != nil {
 		return firn.Erasure{}, err
 	}
 	e, err := x.Find(ctx, id, nil)
 	e.Repeated = repeated
-	return e, err
+	return e, cmp.Or(err, e.Err())
 }
 
 func (s *store) Erasures(ctx context.Context, _ firn.Consistency) iter.Seq2[firn.Erasure, error] {

@@ -10,7 +10,7 @@ from ._ids import command_uuid
 from ._json import Json, present
 from ._points import Position
 from ._session import Call, Session
-from .errors import UnknownError
+from .errors import FirnError, UnknownError
 
 
 @dataclass(frozen=True)
@@ -68,10 +68,11 @@ class Erasure:
     prefix: str | None = None
     findings: tuple[ErasureFinding, ...] = ()
     checked: bool = False  # the node has looked for findings; earlier releases did not
+    incomplete: bool = False  # personal data remains, and nobody has accepted that
     # Only in a dry run:
     streams: tuple[str, ...] = ()  # the first 100 that would change
     stream_count: int = 0
-    shared_events: int = 0  # that would change, and have another subject with the same key
+    shared_events: int = 0  # of other subjects or streams, which would be changed or cancelled
     unhandled: tuple[ErasureGroup, ...] = ()
     groups_checked: bool = False  # the node has counted these
     # Only for a removed tenant:
@@ -88,6 +89,7 @@ def erase(
     dry_run: bool = False,
     purge: bool = False,
     force: bool = False,
+    accept_findings: bool = False,
     command_id: str | UUID | None = None,
 ) -> Operation[Erasure]:
     """Erases a stream, or the personal fields in all events with a tag such as "customer:78".
@@ -96,7 +98,10 @@ def erase(
     `stream_prefixes` removes a tenant: it erases all streams that begin with one of them.
 
     With `purge` it also waits while the nodes clean their files. The client's timeout does not end
-    a node's work on it. `force` accepts that states lose hidden events which only a snapshot has.
+    a node's work on it. `force` also changes other people's or tenants' data, and accepts that states
+    lose hidden events which only a snapshot has.
+
+    If personal data remains, it raises `IncompleteError`, unless you pass `accept_findings`.
     """
     if prefix == "":
         raise ValueError("prefix is empty; pass a value, or omit it to erase in all streams")
@@ -105,6 +110,8 @@ def erase(
     command = command_uuid(command_id)
     body = present(stream=stream, subject=subject, prefix=prefix, id=None if dry_run else str(command))
     body |= {"dry_run": dry_run, "purge": purge, "force": force}
+    if accept_findings:
+        body["accept_findings"] = accept_findings
     if stream_prefixes is not None:
         body["stream_prefixes"] = list(stream_prefixes)
     try:
@@ -113,6 +120,9 @@ def erase(
         )
     except UnknownError as error:
         error.command_id = command
+        raise
+    except FirnError as error:
+        error.erasure = _parse(error._erasure) if error._erasure else None
         raise
 
 
@@ -160,6 +170,7 @@ def _parse(item: Json) -> Erasure:
         prefix=item.get("prefix"),
         findings=tuple(map(_parse_finding, item.get("findings", ()))),
         checked=item.get("checked", False),
+        incomplete=item.get("incomplete", False),
         streams=tuple(item.get("streams", ())),
         stream_count=item.get("stream_count", 0),
         shared_events=item.get("shared_events", 0),

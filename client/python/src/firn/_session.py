@@ -43,6 +43,7 @@ _CONCLUSIVE = (
     errors.IdReusedError,
     errors.PartialRepeatError,
     errors.DeletedSinceError,
+    errors.IncompleteError,
     errors.AlreadyExistsError,
     errors.NotFoundError,
     errors.DeletedError,

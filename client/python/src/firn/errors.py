@@ -2,11 +2,14 @@
 
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 from uuid import UUID
 
 from ._json import Json
 from ._points import Position, Revision
+
+if TYPE_CHECKING:
+    from ._erase import Erasure
 
 
 @dataclass(frozen=True)
@@ -44,6 +47,7 @@ class FirnError(Exception):
 
     kind: str = ""
     retry: Literal["no", "safe", "same-ids"] = "no"
+    erasure: "Erasure | None" = None  # the record of a failed erasure, or the plan of a refused one
 
     def __init__(self, message: str, problem: Json | None = None) -> None:
         super().__init__(message)
@@ -54,6 +58,7 @@ class FirnError(Exception):
         self.stream: str | None = problem.get("stream")
         self.positions = [Position(position) for position in problem.get("positions", ())]
         self.ids = [UUID(text) for text in problem.get("ids", ())]
+        self._erasure: Json | None = problem.get("erasure")
 
 
 class ConflictError(FirnError):
@@ -259,6 +264,12 @@ class DeletedSinceError(FirnError):
     """The append is stored already, and its stream was deleted since."""
 
     kind = "deleted-since"
+
+
+class IncompleteError(FirnError):
+    """An `erasure` has left personal data, or would."""
+
+    kind = "incomplete"
 
 
 _BY_KIND = {error.kind: error for error in FirnError.__subclasses__()}

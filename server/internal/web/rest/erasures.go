@@ -14,6 +14,8 @@ import (
 // automatically, and repeating one is harmless. With `purge`, the request also waits until the nodes have
 // cleaned their files. `purged` is false if any node has not.
 //
+// If personal data remains, or would in a dry run, the response is the problem `incomplete`, with the record in `erasure`.
+//
 //   - Idempotency-Key
 func erase(ctx context.Context, c *Call, r *firn.EraseRequest) (*jsonapi.Erasure, error) {
 	// The work has no time limit, but the wait for a majority has.

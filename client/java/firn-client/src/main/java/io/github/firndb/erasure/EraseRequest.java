@@ -58,14 +58,20 @@ public final class EraseRequest {
   }
 
   /**
-   * Accepts that states lose hidden events which only a snapshot covers. With stream prefixes, it
-   * also accepts one that matches nothing, is a whole category, or ends in a letter or digit.
+   * Also changes other people's or tenants' data, and lets states lose hidden events which only a
+   * snapshot covers. With stream prefixes, it also accepts one that matches nothing, is a whole
+   * category, or ends in a letter or digit.
    */
   public EraseRequest force() {
     return with("force", true);
   }
 
-  /** Sets an id, so that a second call returns the first one's erasure and changes nothing. */
+  /** Succeeds although personal data seems to remain, as after a false alarm. */
+  public EraseRequest acceptFindings() {
+    return with("accept_findings", true);
+  }
+
+  /** Sets an id, so that a second call returns the first one's erasure, unless that has failed. */
   public EraseRequest id(CommandId id) {
     return new EraseRequest(body.toBuilder(), requireNonNull(id, "id"));
   }

@@ -1,8 +1,10 @@
 package io.github.firndb.erasure;
 
 import io.github.firndb.Position;
+import io.github.firndb.error.FirnException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param unruled the subject's events that stay, because no rule covers them
  * @param unattributed streams whose snapshots stay, although they may hold the values
  * @param findings signs that personal data remains
+ * @param incomplete whether personal data remains, and nobody has accepted that
  * @param checked whether the node has looked for findings, which earlier releases did not
  * @param repeated whether the erasure already existed
  * @param purged whether every node has removed the values from its files
@@ -25,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param otherHistories histories in the bucket that may hold the values, and never expire
  * @param streams in a dry run, the first 100 streams that would change
  * @param needsForce in a dry run, streams whose snapshots cover hidden events
- * @param sharedEvents in a dry run, the events that also have another subject with the same key.
- *     With stream prefixes, the scheduled events for other streams that would be cancelled.
+ * @param sharedEvents in a dry run, the events of others that would be changed or cancelled
  * @param matches in a dry run, the streams under each stream prefix
  * @param nearMisses in a dry run, streams with similar names that would stay
  * @param unhandled in a dry run, the groups that have yet to handle some of the events
@@ -49,6 +51,7 @@ public record Erasure(
     List<TypeCount> unruled,
     List<String> unattributed,
     List<Finding> findings,
+    boolean incomplete,
     boolean checked,
     boolean repeated,
     boolean purged,
@@ -76,6 +79,11 @@ public record Erasure(
     matches = List.copyOf(matches);
     nearMisses = List.copyOf(nearMisses);
     unhandled = List.copyOf(unhandled);
+  }
+
+  /** Returns the record of an erasure that has failed, or the plan of one that was refused. */
+  public static Optional<Erasure> of(FirnException failure) {
+    return failure.problem().find("erasure").map(ErasureParser::parse);
   }
 
   /** The events of one stored type, and the fields that are replaced in any of them. */

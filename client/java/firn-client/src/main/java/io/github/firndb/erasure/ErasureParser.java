@@ -33,6 +33,7 @@ final class ErasureParser {
         list(json, "unruled", ErasureParser::type),
         list(json, "unattributed", Json::asString),
         list(json, "findings", ErasureParser::finding),
+        flag(json, "incomplete"),
         flag(json, "checked"),
         flag(json, "repeated"),
         json.get("purged").asBoolean(),

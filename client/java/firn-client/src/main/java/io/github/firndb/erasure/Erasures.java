@@ -21,6 +21,7 @@ public final class Erasures {
   /**
    * Erases data for good. The client's timeout does not limit a node's work on it.
    *
+   * @throws io.github.firndb.error.IncompleteException if personal data remains
    * @throws UnknownOutcomeException with the command id to repeat the request with
    */
   public Erasure erase(EraseRequest request) {

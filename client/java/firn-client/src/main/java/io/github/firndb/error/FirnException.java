@@ -74,6 +74,7 @@ public class FirnException extends RuntimeException {
       case "stale" -> new StaleException(message, problem);
       case "program" -> new ProgramException(message, problem);
       case "deleted-since" -> new DeletedSinceException(message, problem);
+      case "incomplete" -> new IncompleteException(message, problem);
       default -> new FirnException(message, problem);
     };
   }

@@ -6,6 +6,7 @@ import io.github.firndb.Expect;
 import io.github.firndb.Position;
 import io.github.firndb.Revision;
 import io.github.firndb.append.Appended;
+import io.github.firndb.erasure.Erasure;
 import io.github.firndb.error.ConflictException;
 import io.github.firndb.error.ConstraintException;
 import io.github.firndb.error.FailedConstraint;
@@ -85,6 +86,7 @@ final class Results {
     } else if (error instanceof ConstraintException rejected) {
       fields.put("constraint", of(rejected.constraint()));
     }
+    Erasure.of(error).ifPresent(erasure -> fields.put("erasure", of(erasure)));
     return fields.build();
   }
 

@@ -106,6 +106,8 @@ final class StoreSteps {
       request = EraseRequest.ofSubject(in.text("subject"));
     }
     request = in.flag("purge") ? request.purge() : request;
+    request = in.flag("force") ? request.force() : request;
+    request = in.flag("accept_findings") ? request.acceptFindings() : request;
     request = in.has("command_id") ? request.id(in.commandId("command_id")) : request;
     return in.flag("dry_run") ? firn.erasures().dryRun(request) : firn.erasures().erase(request);
   }

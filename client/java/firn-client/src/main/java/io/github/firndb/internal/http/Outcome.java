@@ -21,6 +21,7 @@ final class Outcome {
           "id-reused",
           "partial-repeat",
           "deleted-since",
+          "incomplete",
           "already-exists",
           "not-found",
           "deleted",
