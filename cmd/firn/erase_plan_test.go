@@ -58,7 +58,7 @@ func TestEraseTakesAllValues(t *testing.T) {
 		n.prints(status, "erase --yes "+flags)
 	}
 	n.prints(exitDone, "erase list", "!id")
-	n.prints(exitDone, "erase --yes --strict --subject c:1 --subject c:2 --prefix a- --prefix b-", `"c:2" with the prefix "b-" has nothing`)
+	n.prints(exitDone, "erase --yes --subject c:1 --subject c:2 --prefix a- --prefix b-", `"c:2" with the prefix "b-" has nothing`)
 	n.prints(exitDone, "erase --yes --purge --stream p-1 --stream p-2", "p-1", "p-2", `!"purged":false`)
 	n.prints(exitDone, "read --all", "!Ada", "!Bob", "!Cyd", "Namesake")
 }
@@ -117,7 +117,7 @@ func TestRemoveATenant(t *testing.T) {
 	n.terminal = true
 	n.prints(exitOther, remove, "a-acme- (2 streams)", `Permanently erase 3 events and 0 schedules of all streams that begin with "a-acme-" or "b-acme-"`)
 	n.terminal = false
-	n.prints(exitDone, remove+" --yes --strict", `"events":3`, "!repeated")
+	n.prints(exitDone, remove+" --yes", `"events":3`, "!repeated")
 	n.prints(exitDone, "read --all --system", "!"+secret, "a-acme2-1", "c-acme-1")
 	for range 2 {
 		n.want(exitDone, "the metadata of an erased stream", "proof", "check", audit)

@@ -37,9 +37,9 @@ func TestEraseForOneTenant(t *testing.T) {
 		says("boss", exitDone, "", "append "+tenant+`-8 --type T --tag c:8 --data '{"name":"Sam","mail":"m"}'`)
 	}
 	says("boss", exitUsage, "", "erase --subject c:7 --prefix= --yes", "--prefix is empty")
-	says("boss", exitOther, "", "erase --subject c:7 --dry-run --strict -o table", "2 streams: north-7, south-7", "same key are in 2 events", "would have 1 finding")
-	says("boss", exitDone, "", "erase --subject c:8 --yes --strict")
-	says("clerk", exitDone, "", "erase --stream south-8 --yes --strict")
+	says("boss", exitConflict, "", "erase --subject c:7 --dry-run -o table", "2 streams: north-7, south-7", "would lose data in 2 events")
+	says("boss", exitDone, "", "erase --subject c:8 --yes")
+	says("clerk", exitDone, "", "erase --stream south-8 --yes")
 
 	for _, user := range []string{"north", "app", "most", "some"} {
 		for _, what := range []string{"--subject c:7", "--subject c:7 --dry-run", "--subject c:7 --prefix s", "--subject c:7 --prefix south-", "--stream south-7", "--stream-prefix north- --stream-prefix south-"} {
@@ -49,9 +49,9 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("app", exitForbidden, "", "erase --subject c:7 --prefix north- --yes")
 	says("north", exitForbidden, "", "erase --subject c:7 --prefix north --yes", "only on streams that begin with north-")
 	says("north", exitForbidden, "", "scavenge --purge --drop-backups")
-	says("north", exitDone, "", "erase --subject c:7 --prefix north- --dry-run", "north-7", "!south")
+	says("north", exitConflict, "", "erase --subject c:7 --prefix north- --dry-run", "north-7", "!south")
 	o.terminal = true
-	says("north", exitOther, "y\n", "erase --subject c:7 --prefix north- --strict", "in 1 stream: north-7", `with the prefix "north-"?`, "Permanently erase", "unmatched_path T /mail", "is recorded, but")
+	says("north", exitOther, "y\n", "erase --subject c:7 --prefix north- --force", "in 1 stream: north-7", `with the prefix "north-"?`, "Permanently erase", "unmatched_path T /mail", "personal data remains")
 	says("boss", exitDone, "", "erase list", "subject c:7, prefix north-", "unmatched_path T /mail", "south-8", "!only the erasures")
 	o.terminal = false
 	says("north", exitDone, "", "erase --stream north-8 --yes --purge")
@@ -61,14 +61,14 @@ func TestEraseForOneTenant(t *testing.T) {
 
 	says("boss", exitDone, `{upcaster: stay, personal: [{type: B, subject: c, item: /*/id, replace: {/*/name: ""}}]}`, "upcaster create -")
 	says("boss", exitDone, "", `append north-9 --type B --tag c:1 --tag c:2 --data '[{"id":1,"name":"Eve"},{"id":2,"name":"Flo"}]'`)
-	says("boss", exitDone, "", "erase --subject c:1 --dry-run --strict", `"shared_events":1`, "!warning")
+	says("boss", exitDone, "", "erase --subject c:1 --dry-run", "!shared_events", "!warning")
 
 	// Only the schedule that appends for both tenants keeps a value of this one.
 	const unless = " --due 1d --stdin --unless-tag nick:eve"
 	says("boss", exitDone, `{"stream":"south-9","type":"Own"}`, "schedule create south"+unless)
 	says("boss", exitDone, `{"stream":"south-9","type":"Own"}`+"\n"+`{"stream":"north-9","type":"Due"}`, "schedule create both"+unless)
 	for _, flag := range []string{"--dry-run", "--yes", "--yes"} {
-		says("north", exitOther, "", "erase --subject c:1 --prefix north- --strict "+flag, `"type":"Due","path":"condition of its schedule"`, "!Own")
+		says("north", exitOther, "", "erase --subject c:1 --prefix north- "+flag, `"type":"Due","path":"condition of its schedule"`, "!Own")
 	}
 
 	says("boss", exitDone, "", "append south-north-1 --type T")
@@ -77,12 +77,4 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("north", exitDone, "", "erase --force --stream-prefix north- --yes", "a group that you may not see", "!south", "!everything")
 	says("boss", exitDone, "", "erase --force --stream-prefix south- --yes")
 	says("north", exitDone, "", "erase list -o table", "stream prefixes north-", "!south")
-}
-
-func TestStrictFailsIfTheNodeDoesNotCheck(t *testing.T) {
-	t.Parallel()
-	c := newCLI(t)
-	c.db.eraseCalls = halfPurged{}
-	c.ok("erase", "--subject", "c:7", "--yes")
-	c.fails(exitOther, "was not checked", "erase", "--subject", "c:7", "--yes", "--strict")
 }

@@ -51,7 +51,8 @@ func TestErase(t *testing.T) {
 	says(exitUsage, "", "erase customer:78 --yes", "--subject KEY:VALUE")
 	says(exitUsage, "", "erase --subject customer:78", "needs --yes")
 	says(exitNotFound, "", "erase --subject customer:79 --yes", "nothing was erased")
-	says(exitDone, "", "erase --subject customer:78 --dry-run -o table", "Placed: 1 event, /name", `no rule matches 1 event of the type "Paid"`, "nothing was changed")
+	says(exitOther, "", "erase --subject customer:78 --dry-run -o table", "Placed: 1 event, /name", `no rule matches 1 event of the type "Paid"`, "nothing was changed")
+	says(exitDone, "", "upcaster create "+file(`{upcaster: q, personal: [{type: Paid, subject: customer}]}`))
 	o.terminal = true
 	says(exitOther, "n\n", "erase --subject customer:78", "Permanently erase 1 event", "nothing was done")
 	says(exitDone, "", "read order-1", "Ada")

@@ -3,6 +3,7 @@
 package servertest_test
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -32,8 +33,9 @@ func TestAnErasureReportsTheAddressInAnActor(t *testing.T) {
 		{firn.EraseRequest{Subject: "customer:7"}, "a replaced value still occurs in the actor of 1 event"},
 		{firn.EraseRequest{Stream: "customer-7", DryRun: true}, "an email address remains in the actor of 1 event"},
 	} {
-		found := succeeds(s.admin.Erase(t.Context(), c.request))(t).Findings
-		if len(found) != 1 || !strings.HasPrefix(found[0].String(), c.want) || !strings.Contains(found[0].String(), "subject in the issuers file") {
+		e, err := s.admin.Erase(t.Context(), c.request)
+		found := e.Findings
+		if !errors.Is(err, firn.ErrIncomplete) || len(found) != 1 || !strings.HasPrefix(found[0].String(), c.want) || !strings.Contains(found[0].String(), "subject in the issuers file") {
 			t.Errorf("%s: the findings are %v", c.request.Target(), found)
 		}
 	}
@@ -44,7 +46,7 @@ func TestAnErasureReportsTheAddressInAnActor(t *testing.T) {
 	mapTo("[{user: worker, allow-email: true}]")
 	clerk := as(t, s.Addresses, s.provider.Token(time.Hour, issuerstest.Claims{"sub": "clerk@example.com"}))
 	succeeds(clerk.Append(t.Context(), firn.To("customer-7", firn.Any, joined)))(t)
-	found := succeeds(s.admin.Erase(t.Context(), firn.EraseRequest{Subject: "customer:7"}))(t).Findings
+	found := succeeds(s.admin.Erase(t.Context(), firn.EraseRequest{Subject: "customer:7", AcceptFindings: true}))(t).Findings
 	if len(found) != 1 || found[0].Kind != firn.FindingValueInActor || found[0].Events != 1 {
 		t.Errorf("with allow-email, want only the subject's own value: %v", found)
 	}

@@ -34,15 +34,16 @@ func TestErase(t *testing.T) {
 	u.get("erase?name=member:2").is(http.StatusNotFound).lacks("Erase for good")
 	u.get("erase?kind=all&name=member:1").is(http.StatusBadRequest)
 
-	plan := u.get("erase?name=member:1").has("1 event and 0 schedules would change", "/name", "<i>Leftnothing: no rule fits")
+	plan := u.get("erase?name=member:1").is(http.StatusConflict).has("1 event and 0 schedules would change", "/name", "<i>Leftnothing: no rule fits")
 	plan.submit("confirm", "member:2").is(http.StatusBadRequest).has("nothing was erased", "No erasures")
 	stranger := plan
 	stranger.user = u.addUser("writer", firn.UserChange{Role: firn.RoleWrite})
 	stranger.submit("shown-to", "writer", "confirm", "member:1").is(http.StatusForbidden)
 	stranger.user.get("stream?name=member-1").has("Annabel").lacks("Erase").lacks("erased")
 	for range 2 {
-		plan.submit("confirm", "member:1").has("Erased member:1 in 1 event", "1 in all", "boss", "not yet", "stay as they are: <i>Left")
+		plan.submit("confirm", "member:1").has("has changed 1 event", "personal data remains", "incomplete", "1 in all", "boss", "not yet").lacks("Erased member:1")
 	}
+	plan.submit("confirm", "member:1", "accept", "on").has("Erased member:1 in 1 event", "1 in all", "1 accepted").lacks("incomplete")
 	u.get("stream?name=member-1&at=0").has("erased").lacks("Annabel").follow("Open event").has("Joined erased")
 	u.get("related?tag=member:1").has("Joined erased")
 
@@ -54,10 +55,10 @@ func TestErase(t *testing.T) {
 	for _, stream := range []string{"north-7", "south-7"} {
 		u.append(stream, firn.Draft{Type: "Joined", Tags: []string{"member:7", "member:8"}, Data: []byte(`{"name":"Rosalind","note":"Rosalind"}`)})
 	}
-	u.get("erase?name=member:7").has("In 2 streams: north-7, south-7", "all streams", "same key are in 2 events", `"/note"`)
+	u.get("erase?name=member:7").has("In 2 streams: north-7, south-7", "all streams", "would lose data in 2 events", `"/note"`)
 	tenant := u.addUser("north", firn.UserChange{Role: firn.RoleRead, Allow: &[]firn.Rule{{Rights: firn.RightErase, Prefix: "north-"}}})
 	tenant.get("stream?name=south-7").lacks("Erase…")
 	tenant.get("erase?name=member:7").is(http.StatusForbidden).lacks("south")
-	tenant.get("erase?name=member:7&prefix=north-").lacks("south").submit("confirm", "member:7").
-		has("in 1 event", "prefix north-", "1 in all", "Personal data may be left", `"/note"`).lacks("Rosalind")
+	tenant.get("erase?name=member:7&prefix=north-").lacks("south").submit("confirm", "member:7", "force", "on").
+		has("has changed 1 event", "prefix north-", "1 in all", "personal data remains", `"/note"`).lacks("Rosalind")
 }

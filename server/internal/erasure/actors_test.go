@@ -137,6 +137,7 @@ func TestAValueInAnActorOutlastsTheErasureOfItsStream(t *testing.T) {
 func TestAddressesInTheActorsOfWholeStreams(t *testing.T) {
 	for _, r := range wholeStreams {
 		s := newShop(t)
+		r.Force = true // the schedule also has another stream's event
 		other := firn.To("order-beta-1", firn.Any, placed(`{}`))
 		s.writeAs("customer::vale@example.com", adasOrder("Ada"), other, firn.ScheduleIn("later", time.Hour, adasOrder("Ada"), other, unlessTagged("paid:1")))
 		s.writeAs("customer::00u1", adasOrder("Ada"))

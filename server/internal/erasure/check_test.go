@@ -79,7 +79,7 @@ func TestFindings(t *testing.T) {
 		"wrong paths": {
 			replacing(`replace: {/name: "", /Mail: ""}, tags: [fone]`) + `- {type: Moved, subject: customer, replace: {/street: ""}}` + "\n- {type: Paid, subject: customer}",
 			[]firn.Draft{named, {Type: "Moved", Data: []byte(`{"Street":"t"}`)}, {Type: "Paid"}, {Type: "Called"}},
-			[]string{"unmatched_path Moved /street", "unmatched_path Placed /Mail", "unmatched_path Placed tag fone", "unchanged_type Moved", "no_rule Called"},
+			[]string{"no_rule Called", "unmatched_path Moved /street", "unmatched_path Placed /Mail", "unmatched_path Placed tag fone", "unchanged_type Moved"},
 		},
 		"copies": {
 			nameRule,
@@ -182,7 +182,7 @@ func TestFindingsAreBounded(t *testing.T) {
 	s.appendAdas(slices.Repeat([]firn.Draft{placed(data + "}")}, 12)...)
 	for range 2 {
 		f := s.mustErase(ada).Findings
-		if len(f) != 100 || f[0].Kind != firn.FindingUnchecked || f[1].Events != 12 || len(f[1].Positions) != 10 {
+		if len(f) != 100 || f[0].Kind != firn.FindingValueRemains || f[0].Detail == "" || f[1].Events != 12 || len(f[1].Positions) != 10 {
 			t.Errorf("%d findings: %v", len(f), f)
 		}
 	}
@@ -220,7 +220,7 @@ func TestValuesThatAnotherErasureReplacedAreUnchecked(t *testing.T) {
 	s := newShop(t)
 	s.define(nameRule)
 	s.appendAdas(placed(`{"name":"Ada"}`), firn.Draft{Type: "Placed", Data: []byte(`{"name":"Vale"}`), Tags: []string{ada.Subject, "customer:1"}})
-	s.wantFindings(s.mustErase(firn.EraseRequest{Subject: "customer:1"}))
+	s.wantFindings(s.mustErase(firn.EraseRequest{Subject: "customer:1", Force: true}))
 	s.wantFindings(s.mustErase(ada), "unchecked")
 }
 

@@ -159,10 +159,7 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 				return err
 			}
 		}
-		if err := s.finishAll(ctx); err != nil || !r.AcceptFindings {
-			return err
-		}
-		return s.accept(ctx, actor, id)
+		return s.finishAll(ctx)
 	})
 	return id, repeated, err
 }
@@ -196,7 +193,7 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 
 // request records an erasure. again says that another history has accepted it.
 func (s *steps) request(ctx context.Context, e *firn.Erasure, again bool) error {
-	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested, Findings: e.Findings}
+	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested, Findings: e.Findings, Accepted: e.Accepted}
 	item := &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)}
 	if again {
 		s.admitPermanent(item)

@@ -250,3 +250,30 @@ func TestConfirmations(t *testing.T) {
 		t.Errorf("an earlier purge counts for a later erasure: %+v, %v", w, err)
 	}
 }
+
+func TestReasonsStopAnErasureAtVersion7(t *testing.T) {
+	s := &shop{Store: enginetest.Open(t, enginetest.Options{}), t: t}
+	s.Apply(&command.Version{To: command.Version7})
+	s.lead()
+	s.define(rules)
+	s.orders(1)
+	s.apply(&command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("mail"), Expect: firn.Any, Body: []byte("{}")})
+	paid, err := s.Append(t.Context(), firn.To("order-0", firn.Any, firn.Draft{Type: "Paid"}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	progress, _ := s.Store.Engine().GroupProgress("mail")
+	step := command.Settle{Group: []byte("mail"), Created: progress.Created, Step: 1, Through: paid.Position}
+	step.Added = []command.Aside{{State: command.AsideParked, Position: paid.Position, Stream: []byte("order-0"), Revision: 2, Attempts: 1, Reason: []byte("no address for Ada")}}
+	step.Counts.Parked = 1
+	s.apply(&step)
+	if _, err := s.erase(ada); !errors.Is(err, firn.ErrIncomplete) || !strings.Contains(err.Error(), "--hold-version") || s.count("Ada") != 1 {
+		t.Fatalf("at version 7: %v", err)
+	}
+	s.apply(&command.Version{To: command.VersionErasedReasons})
+	e, err := s.erase(ada)
+	parked, readErr := s.Store.Engine().Asides("mail", command.AsideParked, nil, 1)
+	if err != nil || e.Err() != nil || readErr != nil || len(parked.Asides) != 1 || len(parked.Asides[0].Reason) > 0 {
+		t.Errorf("the erasure is %+v, %v, and leaves %+v, %v", e, err, parked, readErr)
+	}
+}

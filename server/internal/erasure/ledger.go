@@ -50,7 +50,7 @@ type step struct {
 	Findings []firn.ErasureFinding `json:"findings,omitempty"`
 	Checked  bool                  `json:"checked,omitempty"`
 
-	// repeated: a caller has accepted the findings. That holds until they change
+	// requested and repeated: a caller has accepted the findings. That holds until they change
 	Accepted bool `json:"accepted,omitempty"`
 
 	// repeated: the request, if it waits for a purge. Only a later purge counts for the erasure then
@@ -140,7 +140,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		if s.Requested.IsZero() {
 			s.Requested = e.Time
 		}
-		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
+		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested, Accepted: s.Accepted}}
 		n.Prefix, n.predicted = PrefixOf(&n.Erasure), s.Findings
 		n.StreamPrefixes = streamPrefixesOf(n.Request())
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n

@@ -25,23 +25,14 @@ func (s *steps) repeat(ctx context.Context, actor string, e *firn.Erasure, r *fi
 			return
 		}
 		sameFindings := n.Checked == e.Checked && slices.EqualFunc(n.Findings, e.Findings, firn.ErasureFinding.Equal)
-		needed = !sameFindings || r.Purge || s.unpurged.IsZero()
+		needed = !sameFindings || n.Accepted != e.Accepted || r.Purge || s.unpurged.IsZero()
 	})
 	if err != nil || !needed {
 		return err
 	}
-	data := step{Erasure: e.ID, Findings: e.Findings, Checked: e.Checked}
+	data := step{Erasure: e.ID, Findings: e.Findings, Checked: e.Checked, Accepted: e.Accepted}
 	if r.Purge {
 		data.PurgeRequest = r.ID
 	}
 	return s.take(ctx, typeRepeated, &data, &command.Erase{Actor: []byte(actor)})
-}
-
-// accept records that the findings of a finished erasure are no failure.
-func (s *steps) accept(ctx context.Context, actor string, id firn.ID) error {
-	e, err := s.Find(ctx, id, nil)
-	if err != nil || e.Err() == nil {
-		return err
-	}
-	return s.take(ctx, typeRepeated, &step{Erasure: id, Findings: e.Findings, Checked: e.Checked, Accepted: true}, &command.Erase{Actor: []byte(actor)})
 }

@@ -84,7 +84,7 @@ func (s *shop) eraseAtRandom(r *rand.Rand) (story []string) {
 	s.define(rules)
 	s.unrelatedSchedules(400)
 	for range 400 {
-		var request firn.EraseRequest
+		request := firn.EraseRequest{Force: true, AcceptFindings: true}
 		switch n := r.IntN(40); {
 		case n < 16:
 			writes := []firn.Write{event(), event()}[:1+r.IntN(2)]

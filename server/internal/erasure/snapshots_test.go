@@ -59,7 +59,7 @@ func TestSnapshotsOfScavengedEvents(t *testing.T) {
 	s.outlive("order-5", 1, `{"customer":1,"cents":0,"name":"Bo"}`)
 	s.apply(&command.Scavenge{ID: firn.NewID()})
 	s.append("order-1", `{"customer":0}`) // it has nothing to erase, and is in no snapshot
-	within, err := s.Plan(t.Context(), firn.EraseRequest{Subject: ada.Subject, Prefix: "customer-"})
+	within, err := s.Plan(t.Context(), firn.EraseRequest{Subject: ada.Subject, Prefix: "customer-", DryRun: true})
 	if err != nil || !slices.Equal(within.NeedsForce, []string{"customer-0"}) || len(within.Unattributed) > 0 {
 		t.Errorf("with a prefix: %+v, %v", within, err)
 	}
@@ -70,7 +70,7 @@ func TestSnapshotsOfScavengedEvents(t *testing.T) {
 	tied, others := []string{"customer-0", "order-1", "order-2", "order-3"}, []string{"order-4", "order-5"}
 	before, _ := s.Store.Engine().Head()
 
-	plan, err := s.Plan(t.Context(), ada)
+	plan, err := s.Plan(t.Context(), firn.EraseRequest{Subject: ada.Subject, DryRun: true})
 	if err != nil || !slices.Equal(plan.NeedsForce, tied) || !slices.Equal(plan.Unattributed, others) {
 		t.Fatalf("the plan is %+v, %v", plan, err)
 	}
