@@ -52,6 +52,8 @@ export interface ErasureFinding {
   events?: number;
   /** Of the first 10 events. */
   positions?: Position[];
+  /** The events lose the subject's tag, so a later erasure cannot reach them. */
+  untagged?: boolean;
 }
 
 /** The record of an erasure, or what a dry run would change. */
@@ -77,6 +79,8 @@ export interface Erasure {
   /** The subject's events that stay as they are, because no rule fits them. */
   unruled: ErasureType[];
   findings: ErasureFinding[];
+  /** A caller has accepted the findings. */
+  accepted?: boolean;
   /** Personal data remains, and nobody has accepted that. */
   incomplete: boolean;
   /** The node has looked for findings. Earlier releases did not. */

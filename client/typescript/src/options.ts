@@ -101,7 +101,14 @@ export const optionsOf = {
   snapshots: call,
   truncate: { ...expecting, before: 1 },
   setLimits: call,
-  erase: { ...call, dryRun: 1, purge: 1, force: 1, commandId: 1 } satisfies Known<EraseOptions>,
+  erase: {
+    ...call,
+    dryRun: 1,
+    purge: 1,
+    force: 1,
+    acceptFindings: 1,
+    commandId: 1,
+  } satisfies Known<EraseOptions>,
   "the target of erase": {
     stream: 1,
     subject: 1,

@@ -79,9 +79,18 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   tombstone: (firn, step) => firn.tombstone(step.stream),
   truncate: (firn, { stream, before }) => firn.truncate(stream, { before }),
   scavenge: () => cluster.scavenge(),
-  async erase(firn, { stream, subject, prefix, dry_run, purge, force, accept_findings, command_id }) {
+  async erase(
+    firn,
+    { stream, subject, prefix, dry_run, purge, force, accept_findings, command_id },
+  ) {
     const target = { stream, subject, ...(prefix && { prefix }) } as Data;
-    const done = await firn.erase(target, { dryRun: dry_run, purge, force, acceptFindings: accept_findings, commandId: command_id });
+    const done = await firn.erase(target, {
+      dryRun: dry_run,
+      purge,
+      force,
+      acceptFindings: accept_findings,
+      commandId: command_id,
+    });
     return { ...done, stream_count: done.streamCount, shared_events: done.sharedEvents };
   },
   erasures: (firn, step) => all(firn.erasures(options(step))),

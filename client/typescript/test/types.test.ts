@@ -240,7 +240,7 @@ test("erasures, and what a follower gets", async () => {
       { group: "a", events: 1, parked: 0 },
       { events: 1, parked: 1 },
     ],
-    findings: [{ kind: "no_events" }, { kind: "later", path: "/a", detail: "b" }],
+    findings: [{ kind: "no_events" }, { kind: "later", path: "/a", detail: "b", untagged: true }],
     unruled: [{ type: "A", events: 1, fields: ["/a"] }],
   };
   const amended = new Firn(addresses, {
@@ -250,9 +250,9 @@ test("erasures, and what a follower gets", async () => {
   });
   const subject = { subject: "guest:1" };
   const erasures = [
-    await amended.erase(subject, { dryRun: true }),
-    await firn.erase({ ...subject, prefix: "guest-" }, { dryRun: true }),
-    await firn.erase(subject),
+    await amended.erase(subject, { dryRun: true, acceptFindings: true }),
+    await firn.erase({ ...subject, prefix: "guest-" }, { dryRun: true, acceptFindings: true }),
+    await firn.erase(subject, { acceptFindings: true }),
     await firn.erase({ stream: "guest-1" }, { purge: true }),
     ...(await all(firn.erasures())),
   ];
@@ -280,8 +280,11 @@ test("erasures, and what a follower gets", async () => {
         "detail?": "string",
         "events?": "number",
         "positions?": ["number"],
+        "untagged?": "boolean",
       },
     ],
+    "accepted?": "boolean",
+    incomplete: "boolean",
     checked: "boolean",
     streams: ["string"],
     streamCount: "number",
@@ -360,7 +363,7 @@ test("conflicts", async () => {
       .catch((error) => error),
   ];
   assert.ok(errors.every((error) => error instanceof ConflictError));
-  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids">>(errors, {
+  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids" | "erasure">>(errors, {
     kind: "string",
     retry: "string",
     final: "boolean",

@@ -360,7 +360,10 @@ paths:
       operationId: erase
       tags: [erasures]
       summary: Erase a stream, all streams of a tenant, or the personal fields of a subject
-      description: After the response, only local reads can still show the values. An interrupted erasure finishes automatically, and repeating one is harmless. With `purge`, the request also waits until the nodes have cleaned their files. `purged` is false if any node has not.
+      description: |-
+        After the response, only local reads can still show the values. An interrupted erasure finishes automatically, and repeating one is harmless. With `purge`, the request also waits until the nodes have cleaned their files. `purged` is false if any node has not.
+
+        If personal data remains, or would in a dry run, the response is the problem `incomplete`, with the record in `erasure`.
       parameters:
         - {$ref: "#/components/parameters/Idempotency-Key"}
         - {$ref: "#/components/parameters/long-timeout"}
@@ -1968,13 +1971,14 @@ components:
       type: object
       description: Give one of `stream`, `subject` and `stream_prefixes`.
       properties:
-        id: {type: string, format: uuid, description: A request with a known id returns that erasure. The default is a new id}
+        id: {type: string, format: uuid, description: 'A request with a known id returns that erasure, or tries again if that has failed. The default is a new id'}
         stream: {type: string, description: 'The stream to erase. It is tombstoned, its events lose their content, and the schedules that append to it are cancelled'}
         subject: {type: string, description: 'A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal'}
         prefix: {type: string, minLength: 1, description: 'Erase the subject only in streams whose names begin with this, such as those of one tenant'}
         dry_run: {type: boolean, description: Only report what would change}
         purge: {type: boolean, description: 'Remove the data from the nodes'' files immediately, and wait until that is done'}
-        force: {type: boolean, description: 'Also delete snapshots that cannot be recomputed because they cover hidden events, so that the stream''s state loses those events. Also replace values on which a fold''s constraints depend. With stream prefixes, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
+        force: {type: boolean, description: 'Also change the data of other subjects or tenants, and cancel schedules with their events. Also delete snapshots that cover hidden events, so that the stream''s state loses those events. Also replace values on which a fold''s constraints depend. With stream prefixes, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
+        accept_findings: {type: boolean, description: 'Succeed in spite of findings, because they are false alarms or cannot be removed. The record keeps them'}
         stream_prefixes: {type: array, items: {type: string}, minItems: 1, maxItems: 256, description: 'Erase every stream that begins with one of these, with its metadata and schedules'}
     Erasure:
       type: object
@@ -1994,6 +1998,7 @@ components:
         types: {type: array, items: {$ref: "#/components/schemas/ErasureType"}}
         unruled: {type: array, items: {$ref: "#/components/schemas/ErasureType"}, description: "Types of the subject's events that are unchanged, because no rule covers them"}
         findings: {type: array, items: {$ref: "#/components/schemas/ErasureFinding"}, description: "Up to 100 signs that personal data remains. They do not affect `purged`"}
+        accepted: {type: boolean}
         checked: {type: boolean, description: The store has looked for findings. Earlier releases do not look for them}
         streams: {type: array, items: {type: string}, description: "In a dry run: the first 100 streams whose stored or scheduled events would change"}
         stream_count: {type: integer, description: "In a dry run: the number of all such streams. Otherwise the number of streams that `stream_prefixes` has erased"}
@@ -2010,6 +2015,7 @@ components:
         unhandled: {type: array, items: {$ref: "#/components/schemas/ErasureGroup"}, description: "In a dry run: the consumer groups that have yet to handle some of the events"}
         groups_checked: {type: boolean, description: The store has looked for such groups. Earlier releases do not look for them}
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
+        incomplete: {type: boolean, description: 'The findings show that personal data remains, and nobody has accepted them'}
     ErasureFinding:
       type: object
       required: [kind]
@@ -2020,6 +2026,7 @@ components:
         detail: {type: string, description: "The step, the version, the similar subject, what to do about an actor, or why the check is incomplete"}
         events: {type: integer, description: The number of stored or scheduled events}
         positions: {type: array, items: {type: integer}, description: The positions of the first 10 stored events}
+        untagged: {type: boolean}
     ErasureGroup:
       type: object
       required: [events, parked]
@@ -2459,6 +2466,7 @@ components:
         ids: {type: array, items: {type: string, format: uuid}}
         condition: {$ref: "#/components/schemas/FailedCondition"}
         constraint: {$ref: "#/components/schemas/FailedConstraint"}
+        erasure: {$ref: "#/components/schemas/Erasure"}
         history: {type: string, description: 'The node''s history id, if it refuses the credentials of a request that names its cluster'}
     Redelivered:
       type: object
@@ -3214,6 +3222,7 @@ components:
             deleted: {type: boolean}
             condition: {$ref: "#/components/schemas/FailedCondition"}
             constraint: {$ref: "#/components/schemas/FailedConstraint"}
+            erasure: {$ref: "#/components/schemas/Erasure"}
             leader: {type: string, description: The leader's address for clients over TCP}
             positions: {type: array, items: {type: integer}}
             ids: {type: array, items: {type: string, format: uuid}}

@@ -47,7 +47,7 @@ class FirnError(Exception):
 
     kind: str = ""
     retry: Literal["no", "safe", "same-ids"] = "no"
-    erasure: "Erasure | None" = None  # the record of a failed erasure, or the plan of a refused one
+    erasure: Erasure | None = None  # the record of a failed erasure, or the plan of a refused one
 
     def __init__(self, message: str, problem: Json | None = None) -> None:
         super().__init__(message)
