@@ -73,7 +73,7 @@ func TestEraseForOneTenant(t *testing.T) {
 
 	says("boss", exitDone, "", "append south-north-1 --type T")
 	says("boss", exitDone, "", "group create everything --all")
-	says("boss", exitDone, "", "erase --force --stream-prefix north- --dry-run", "south-north-", `"everything"`, "whole category", "1 event for other streams")
+	says("boss", exitDone, "", "erase --force --stream-prefix north- --dry-run", "south-north-", `"everything"`, "whole category", "1 event of other subjects or streams")
 	says("north", exitDone, "", "erase --force --stream-prefix north- --yes", "a group that you may not see", "!south", "!everything")
 	says("boss", exitDone, "", "erase --force --stream-prefix south- --yes")
 	says("north", exitDone, "", "erase list -o table", "stream prefixes north-", "!south")

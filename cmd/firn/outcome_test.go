@@ -10,6 +10,7 @@ import (
 	"io"
 	"iter"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -158,7 +159,7 @@ func TestStatusOfEveryKind(t *testing.T) {
 	for _, kind := range firn.Kinds() {
 		status := statusOf(firn.Errorf(kind, "x"))
 		_, listed := statusOfKind[kind]
-		other := kind == firn.ErrInternal || kind == firn.ErrOtherHistory || kind == firn.ErrUnsupported || kind == firn.ErrStale || kind == firn.ErrProgram
+		other := slices.Contains([]firn.Kind{firn.ErrInternal, firn.ErrOtherHistory, firn.ErrUnsupported, firn.ErrStale, firn.ErrProgram, firn.ErrIncomplete}, kind)
 		if listed == other || other != (status == exitOther) {
 			t.Errorf("%v gives exit %d", kind, status)
 		}

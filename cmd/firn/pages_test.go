@@ -138,7 +138,7 @@ var (
 	upAddress   = regexp.MustCompile(`(?:127\.0\.0\.1|localhost):74([02])\d`)
 
 	// An error often repeats the name that was asked for, so not every claim excuses a failure.
-	saysFailure = regexp.MustCompile(`(?i)conflict|not.found|invalid|forbidden|refuse|fail|error|out of date`)
+	saysFailure = regexp.MustCompile(`(?i)conflict|not.found|invalid|forbidden|refuse|fail|error|out of date|leave personal data`)
 
 	// remark matches what a command says beside its result. A receipt only says what it has done, or how to undo that.
 	remark    = regexp.MustCompile(`(?m)^(note: |warning: |firn: |! ).*`)
