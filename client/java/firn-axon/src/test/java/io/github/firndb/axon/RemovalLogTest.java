@@ -166,7 +166,7 @@ class RemovalLogTest {
             category,
             "{upcaster: %s, category: %s, personal: [{type: Noted, subject: account, %s}]}"
                 .formatted(category, category, rule));
-    run("erase --prefix C- --yes --subject " + subject);
+    run("erase --prefix C- --yes --force --accept-findings --subject " + subject);
   }
 
   private void run(String command) {
