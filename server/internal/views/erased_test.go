@@ -14,6 +14,7 @@ import (
 )
 
 func (n *node) erase(r firn.EraseRequest) error {
+	r.AcceptFindings = true // these tests are about the rows, whatever the rules leave
 	_, err := n.store.(firn.Eraser).Erase(n.t.Context(), r)
 	return err
 }

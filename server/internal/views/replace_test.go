@@ -182,7 +182,7 @@ personal: [{type: Amended, subject: customer, data: all}]`), firn.Any))
 	n.define(linesView)
 	n.append("order-1", `Placed {"lines": [{"article": "A"}]}`, `Amended {"customer": 7, "lines": [{"article": "B"}]}`)
 	n.want("SELECT article FROM lines", `[["B"]]`)
-	check(n.erase(firn.EraseRequest{Subject: "customer:7", AcceptFindings: true}))
+	check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
 	n.wantWarnings("SELECT article FROM lines", firn.WarnFailedRows)
 }
 
