@@ -172,6 +172,8 @@ const (
 	// back one that was stopped, or never fire.
 	VersionSoundSettings = Version8
 
+	VersionErasedReasons = Version8 // an Erase may remove the reasons of a group's failures
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version7

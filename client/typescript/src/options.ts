@@ -94,7 +94,7 @@ export const optionsOf = {
   "a limit": { stream: text, category: text, maxAge: any, maxCount: number },
   erase: {
     ...call,
-    ...{ dryRun: flag, purge: flag, force: flag, commandId: any },
+    ...{ dryRun: flag, purge: flag, force: flag, acceptFindings: flag, commandId: any },
   } satisfies Known<EraseOptions>,
   "the target of erase": {
     ...{ stream: text, subject: text, prefix: text, streamPrefixes: texts },

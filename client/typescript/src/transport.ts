@@ -93,6 +93,7 @@ const conclusive = new Set([
   "id-reused",
   "partial-repeat",
   "deleted-since",
+  "incomplete",
   "already-exists",
   "not-found",
   "deleted",

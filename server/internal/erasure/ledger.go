@@ -50,6 +50,9 @@ type step struct {
 	Findings []firn.ErasureFinding `json:"findings,omitempty"`
 	Checked  bool                  `json:"checked,omitempty"`
 
+	// requested and repeated: a caller has accepted the findings. That holds until they change
+	Accepted bool `json:"accepted,omitempty"`
+
 	// repeated: the request, if it waits for a purge. Only a later purge counts for the erasure then
 	PurgeRequest firn.ID `json:"purge_request,omitzero"`
 
@@ -137,7 +140,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		if s.Requested.IsZero() {
 			s.Requested = e.Time
 		}
-		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
+		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested, Accepted: s.Accepted}}
 		n.Prefix, n.predicted = PrefixOf(&n.Erasure), s.Findings
 		n.StreamPrefixes = streamPrefixesOf(n.Request())
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
@@ -150,6 +153,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		l.finished.add(&known.Erasure)
 		l.needPurge(e.Time)
 	case typeRepeated:
+		known.Accepted = s.Accepted || known.Accepted && slices.EqualFunc(known.Findings, s.Findings, firn.ErasureFinding.Equal)
 		known.Findings, known.Checked = s.Findings, s.Checked
 		if !s.PurgeRequest.IsZero() {
 			known.finishedAt, known.purgeRequests = e.Position, append(known.purgeRequests, s.PurgeRequest)

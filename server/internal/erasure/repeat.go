@@ -25,12 +25,12 @@ func (s *steps) repeat(ctx context.Context, actor string, e *firn.Erasure, r *fi
 			return
 		}
 		sameFindings := n.Checked == e.Checked && slices.EqualFunc(n.Findings, e.Findings, firn.ErasureFinding.Equal)
-		needed = !sameFindings || r.Purge || s.unpurged.IsZero()
+		needed = !sameFindings || n.Accepted != e.Accepted || r.Purge || s.unpurged.IsZero()
 	})
 	if err != nil || !needed {
 		return err
 	}
-	data := step{Erasure: e.ID, Findings: e.Findings, Checked: e.Checked}
+	data := step{Erasure: e.ID, Findings: e.Findings, Checked: e.Checked, Accepted: e.Accepted}
 	if r.Purge {
 		data.PurgeRequest = r.ID
 	}
