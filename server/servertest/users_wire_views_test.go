@@ -70,7 +70,7 @@ func viewOperations() []operation {
 			return err
 		})},
 		{name: "check types", is: kinds(wire.KindCheckTypes), role: firn.RoleRead, of: onStream, do: only(func(d *doing) error {
-			_, err := d.db.CheckTypes(d.ctx, wire.CheckTypes{Category: "order", Types: []string{"Paidd"}})
+			_, err := d.db.MisspeltTypes(d.ctx, "order", []string{"Paidd"})
 			return err
 		})},
 		{name: "check a view", is: kinds(wire.KindCheckView), role: firn.RoleAdmin, do: only(func(d *doing) error {

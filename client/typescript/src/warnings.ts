@@ -7,16 +7,6 @@ export interface FirnWarning {
 
 const rememberedMax = 1000;
 
-const given = new WeakMap<object, Set<string>>();
-
-/** Gives a handler each message about the program's own code once. */
-export function warnOnce(warn: (warning: FirnWarning) => void, warning: FirnWarning): void {
-  const messages = given.get(warn) ?? new Set();
-  if (messages.has(warning.message) || messages.size === rememberedMax) return;
-  given.set(warn, messages.add(warning.message));
-  warn(warning);
-}
-
 /** Returns a handler that prints each message once, so that a busy page does not flood the log. */
 export function warnOnConsole(): (warning: FirnWarning) => void {
   const printed = new Set<string>();
