@@ -2610,8 +2610,8 @@ components:
         id: {type: string, format: uuid, description: The id of the change that set the schedule. It is the causation id of the scheduled events}
         overdue: {type: boolean, description: 'The due time has passed, so the schedule fires immediately unless schedules are paused'}
         repeated: {type: boolean, description: 'An earlier attempt made the change, and this describes the schedule that it found'}
-        doomed: {type: string, description: 'Why the schedule that was set will be skipped, if that is already certain'}
-        warning: {type: string, description: 'What else may be unexpected about the schedule that was set: new times that add or drop a firing, months that it leaves out, or a fold that is certain to refuse its events'}
+        doomed: {type: string, description: 'Why the schedule will be skipped, if this append has made that certain'}
+        warning: {type: string, description: 'What else may be unexpected about the schedule that was set, such as new times that apply only from the next period, or months that it leaves out'}
     ScheduleStatus:
       type: object
       description: The counts are 0, and there is no next due time, unless the caller is allowed to see metrics or to append to every stream.
@@ -3167,7 +3167,7 @@ components:
     CatchUp:
       type: string
       enum: [once, all]
-      description: "When several occurrences are due, `once` (the default) fires once for all of them, and `all` for each. The field `$occurrence` of an event's metadata has `due`, `missed` and `first_due`"
+      description: "When several occurrences are due, `once` fires once for all of them, and `all` for each. A new schedule that fires at most daily has `all` by default, and others have `once`. The field `$occurrence` of an event's metadata has `due`, `missed` and `first_due`"
     Event:
       type: object
       description: An event, as firn read -o json prints it.
