@@ -2,7 +2,6 @@ package command
 
 import (
 	"encoding/binary"
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -20,22 +19,24 @@ import (
 func AppendRecurrence(dst []byte, r firn.Recurrence) []byte {
 	dst = binary.AppendVarint(dst, int64(r.Every))
 	dst = codec.AppendBytes(codec.AppendBytes(dst, r.Cron), r.TimeZone)
-	return appendTime(append(dst, byte(slices.Index(CatchUps, r.CatchUp))), r.Until)
+	catchesUp := byte(0) // the leader has replaced the default
+	if r.CatchUp == firn.CatchUpAll {
+		catchesUp = 1
+	}
+	return appendTime(append(dst, catchesUp), r.Until)
 }
-
-// CatchUps has each policy at its number, on disk and on the wire. The leader replaces the default, so
-// that is never stored.
-var CatchUps = []firn.CatchUp{firn.CatchUpOnce, firn.CatchUpAll, firn.CatchUpDefault}
 
 // ReadRecurrence is the inverse of [AppendRecurrence].
 func ReadRecurrence(r *codec.Reader) firn.Recurrence {
 	read := firn.Recurrence{Every: time.Duration(r.Varint()), Cron: string(r.Bytes()), TimeZone: string(r.Bytes())}
-	policy := int(r.Byte())
-	if policy >= len(CatchUps) || read.Cron == "" && read.Every < time.Second {
-		r.Fail("recurrence")
-		return read
+	policy := r.Byte()
+	read.CatchUp, read.Until = firn.CatchUpOnce, readTime(r)
+	if policy == 1 {
+		read.CatchUp = firn.CatchUpAll
 	}
-	read.CatchUp, read.Until = CatchUps[policy], readTime(r)
+	if policy > 1 || read.Cron == "" && read.Every < time.Second {
+		r.Fail("recurrence")
+	}
 	return read
 }
 

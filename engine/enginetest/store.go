@@ -106,6 +106,7 @@ func (s *Store) Change(ctx context.Context, stream string, expect firn.Expectati
 
 // Read reads.
 func (s *Store) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
+	q = q.Clone()
 	return func(yield func(firn.Event, error) bool) {
 		err := q.Check()
 		e := s.Engine()
@@ -128,6 +129,7 @@ func (s *Store) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, er
 
 // Subscribe subscribes. A restart ends it.
 func (s *Store) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
+	q = q.Clone()
 	return subscription.Messages(ctx, func() (subscription.Source, error) {
 		e := s.Engine()
 		if at := q.Consistency.AtLeast; at > 0 {
@@ -146,6 +148,7 @@ func (s *Store) Stream(ctx context.Context, name string, at firn.Point) (firn.St
 
 // Streams lists streams.
 func (s *Store) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
+	q = q.Clone()
 	return func(yield func(firn.StreamInfo, error) bool) {
 		if err := q.Check(); err != nil {
 			yield(firn.StreamInfo{}, err)

@@ -154,19 +154,20 @@ func (s scheduleTester) testNotAppended() {
 }
 
 func (s scheduleTester) testStopped() {
-	s.append(firn.To("f-1", firn.Any, draft("Placed")), firn.To("f-2", firn.Any, draft("Placed")), firn.To("f-4", firn.Any, draft("Paid")))
+	s.append(firn.To("f-1", firn.Any, draft("Placed")), firn.To("f-2", firn.Any, draft("Placed")))
 	s.append(
+		firn.To("f-4", firn.Any, draft("Paid")),
 		firn.ScheduleIn("deleted", day, firn.To("f-1", firn.At(0), draft("Overdue"))),
 		firn.ScheduleIn("truncated", day, remind("f-2"), firn.UnlessHas("f-2", "Paid")),
 		firn.ScheduleIn("came and went", day, remind("f-2"), firn.Check("f-3", firn.None)),
-		firn.ScheduleIn("paid before", day, remind("f-2"), firn.UnlessHas("f-4", "Paid")),
+		firn.ScheduleIn("paid with it", day, remind("f-2"), firn.UnlessHas("f-4", "Paid")),
 		firn.ScheduleIn("untouched", day, remind("f-2"), firn.UnlessHas("f-2", "Cancelled")))
 	s.append(firn.To("f-2", firn.Any, draft("Paid"), draft("Closed")), firn.To("f-3", firn.Any, draft("Paid")))
 	s.change("f-1", firn.Delete{})
 	s.change("f-2", firn.Truncate{Before: 2})
 	s.change("f-3", firn.Delete{})
 	s.change("f-4", firn.Tombstone{})
-	for _, key := range []string{"deleted", "truncated", "came and went", "paid before"} {
+	for _, key := range []string{"deleted", "truncated", "came and went", "paid with it"} {
 		s.append(firn.RescheduleIn(key, -day))
 		s.want(firn.ErrConflict, s.ends(firn.ScheduleSkipped, key).Reason)
 	}

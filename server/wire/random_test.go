@@ -20,7 +20,7 @@ var someValues = func() map[reflect.Type][]any {
 	}
 	for _, v := range []any{
 		firn.ID{1}, [16]byte{2}, at, time.Second, 1.5, firn.None, firn.At(7), firn.EndPoint(), firn.MomentPoint(at), match, firn.Match{},
-		firn.Query{Stream: "a"}, firn.Query{Match: match, CheckpointTime: at}, firn.Recurrence{Every: time.Hour},
+		firn.Query{Stream: "a"}, firn.Query{Match: match, CheckpointTime: at}, firn.Recurrence{Every: time.Hour, CatchUp: firn.CatchUpOnce},
 		SnapshotInfo{Fold: "a", Whole: true}, [][]any{{nil, true}}, map[string]any{"a": "b"}, firn.ViewUsed{Name: "a", Keyless: 1},
 	} {
 		all[reflect.TypeOf(v)] = append(all[reflect.TypeOf(v)], v)

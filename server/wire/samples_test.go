@@ -92,7 +92,7 @@ func samples() []sample {
 			{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Overdue: true}, {Repeated: true},
 		}}},
 		{"append-recurring", 1, &wire.Append{Writes: []wire.Write{
-			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, Recurrence: firn.Recurrence{Every: time.Hour}}, Writes: scheduled}},
+			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, Recurrence: firn.Recurrence{Every: time.Hour, CatchUp: firn.CatchUpOnce}}, Writes: scheduled}},
 		}}},
 		{"appended-doomed", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Doomed: "why"}}}},
 		{"append-schedule-dates", 1, &wire.Append{Writes: []wire.Write{{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{

@@ -48,17 +48,19 @@ func (c *codec) recurrence(r *firn.Recurrence) {
 	c.end(outer)
 }
 
-// catchUp is 0 for once, 1 for all, and since version 2, 2 for the default.
+// catchUps has each policy at its number. Version 1 lacks the default, and has once in its place.
+var catchUps = []firn.CatchUp{firn.CatchUpOnce, firn.CatchUpAll, firn.CatchUpDefault}
+
 func (c *codec) catchUp(r *firn.Recurrence) {
-	n := uint8(slices.Index(command.CatchUps, r.CatchUp))
+	n := uint8(slices.Index(catchUps, r.CatchUp))
 	if r.CatchUp == firn.CatchUpDefault && (c.version < 2 || r.IsZero()) {
 		n = 0
 	}
 	anyOf(c, &n)
 	switch {
 	case !c.reading, n == 0 && r.IsZero():
-	case int(n) < len(command.CatchUps):
-		r.CatchUp = command.CatchUps[n]
+	case int(n) < len(catchUps):
+		r.CatchUp = catchUps[n]
 	default:
 		r.CatchUp = firn.CatchUp(n) // which the node refuses
 	}

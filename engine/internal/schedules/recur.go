@@ -110,8 +110,8 @@ func (r *Reader) KeepReadings(op *command.ScheduleOp) (repeated bool, _ error) {
 	if s != nil && s.Recurrence.Until.Equal(op.Recurrence.Until) {
 		op.UntilIsDate = false
 	}
-	if !op.Recurrence.IsZero() {
-		op.Recurrence.CatchUp = cmp.Or(op.Recurrence.CatchUp, cmp.Or(s, new(Schedule)).Recurrence.CatchUp, firn.CatchUpOnce)
+	if s != nil && !op.Recurrence.IsZero() {
+		op.Recurrence.CatchUp = cmp.Or(op.Recurrence.CatchUp, s.Recurrence.CatchUp)
 	}
 	return true, err
 }
