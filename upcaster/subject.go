@@ -123,14 +123,49 @@ func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
 }
 
 // ChangesOthers reports whether erasing a subject from a stored event replaces something that erasing
-// another of its subjects would replace too.
+// another of its subjects would replace too. That other one has a tag, or an item in the subject's list.
 func (p *Personal) ChangesOthers(e *firn.Event, subject string) bool {
-	if !p.OtherSubjects(e, subject) {
-		return false
-	}
-	key, _, _ := strings.Cut(subject, ":")
+	key, id, _ := strings.Cut(subject, ":")
 	ownsNoItem := key + ":\x00"
-	return len(p.Apply(new(*e), ownsNoItem).Changed) > 0
+	changed := p.Apply(new(*e), ownsNoItem).Changed
+	if len(changed) > 0 && p.OtherSubjects(e, subject) {
+		return true
+	}
+	for idPath, ids := range listedIDs(e, key) {
+		list := path(idPath).list()
+		reachesList := func(part string) bool {
+			return part == "data" || path(part).startsWith(list) || list.startsWith(path(part))
+		}
+		if len(ids) > 1 && ids[id] && slices.ContainsFunc(changed, reachesList) {
+			return true
+		}
+	}
+	return false
+}
+
+// listedIDs returns the ids in an event's lists of people, by their path. For the key guest, these are
+// paths such as /guests/*/id and /beds/*/guest_id, but not /addresses/*/id.
+func listedIDs(e *firn.Event, key string) map[string]map[string]bool {
+	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+	all, key := map[string]map[string]bool{}, plain(key)
+	for t := range textsOf(e) {
+		n := len(t.keys)
+		if t.part != "" || t.isKey || t.text == "" || n < 3 || !slices.Contains(t.keys[:n-1], "*") {
+			continue
+		}
+		name, owner := plain(t.keys[n-1]), plain(t.keys[n-2])
+		if owner == "*" {
+			owner = plain(t.keys[n-3])
+		}
+		if name == key || name == key+"id" || name == "id" && (owner == key || owner == key+"s") {
+			at := t.pathWith(func(int, string) bool { return false })
+			if all[at] == nil {
+				all[at] = map[string]bool{}
+			}
+			all[at][t.text] = true
+		}
+	}
+	return all
 }
 
 func (p *Personal) otherSubjects(e *firn.Event, subject string) []string {

@@ -3,8 +3,11 @@
 package main
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -69,4 +72,51 @@ func TestAnErasureRemovesReasons(t *testing.T) {
 		n.prints(exitDone, "group parked "+group, "Paid", "!Vale")
 	}
 	n.prints(exitDone, "group parked other", "for Bo")
+}
+
+func TestAnErasureSparesUntaggedPeopleInAList(t *testing.T) {
+	t.Parallel()
+	n := startErasingNode(t)
+	const rules = `{upcaster: q, personal: [{type: Booked, subject: guest, %s replace: {/guests/*/name: ""}}, {type: Moved, subject: guest, replace: {/homes/*/street: ""}}]}`
+	n.want(exitDone, "", "upcaster", "create", file(t, fmt.Sprintf(rules, "")))
+	n.prints(exitDone, `append a-1 --type Moved --tag guest:1 --data '{"homes":[{"id":1,"street":"Elm"},{"id":2,"street":"Oak"}]}'`)
+	n.prints(exitDone, `append a-2 --type Booked --tag guest:1 --data '{"guests":[{"id":1,"name":"Ada"}]}'`)
+	n.prints(exitDone, "erase --subject guest:1 --yes")
+	n.prints(exitDone, `append a-3 --type Booked --tag guest:5 --data '{"guests":[{"id":5,"name":"Eve"},{"id":6,"name":"Flo"}]}'`)
+	n.prints(exitConflict, "erase --subject guest:5 --yes", "item: /guests/*/id")
+	n.want(exitDone, "", "apply", file(t, fmt.Sprintf(rules, "item: /guests/*/id,")), "--yes")
+	n.prints(exitDone, "erase --subject guest:5 --yes")
+	n.prints(exitDone, "read --all", "Flo", "!Eve", "!Ada", "!Oak")
+}
+
+func TestAnErasureTellsTenantsFromServices(t *testing.T) {
+	t.Parallel()
+	n := startErasingNode(t)
+	n.want(exitDone, "", "upcaster", "create", file(t, `{upcaster: q, personal: [{type: Billed, subject: c, replace: {/name: ""}}]}`))
+	for _, category := range []string{"acme", "bolt", "bill"} {
+		n.prints(exitDone, "role create "+category+" --allow all:"+category+"-")
+	}
+	n.store("c:1", "Ada", "acme-1")
+	n.prints(exitDone, `append bill-1 --type Billed --tag c:1 --data '{"name":"Ada"}'`)
+	n.prints(exitDone, "erase --subject c:1 --yes")
+	n.store("c:2", "Cyd", "acme-2", "bolt-2")
+	n.prints(exitConflict, "erase --subject c:2 --yes", `"acme-" and "bolt-"`)
+	n.prints(exitDone, "erase --subject c:2 --prefix acme- --yes")
+	n.prints(exitConflict, "erase --subject c:2 --yes")
+}
+
+func TestAnErasureCancelsAStoppedDeadlineWithoutForce(t *testing.T) {
+	t.Parallel()
+	n := startErasingNode(t)
+	db, due := servertest.Dial(t, n.addr, client.Options{}), firn.Draft{Type: "Due"}
+	n.prints(exitDone, "append order-1 --type Placed")
+	deadline := firn.ScheduleIn("pay", time.Hour, firn.To("order-1", firn.Any, due), firn.To("stock-1", firn.Any, due), firn.UnlessHas("order-1", "Paid"))
+	if _, err := db.Append(t.Context(), deadline); err != nil {
+		t.Fatal(err)
+	}
+	n.prints(exitDone, "append order-2 --type Paid")
+	n.prints(exitDone, "append order-1 --type Packed")
+	n.prints(exitConflict, "erase --stream order-1 --yes", "1 event for other streams")
+	n.prints(exitDone, "append order-1 --type Paid")
+	n.prints(exitDone, "erase --stream order-1 --yes")
 }

@@ -131,7 +131,12 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 func (x *Eraser) checkHarm(ctx context.Context, t *target, e *firn.Erasure, r *firn.EraseRequest) error {
 	var reasons []string
 	if x.Tenancy != nil && len(t.reach.tagged) > 1 {
-		if one, other, spans := x.Tenancy().spanned(t.reach.tagged); spans {
+		tenancy := x.Tenancy()
+		one, other, spans := tenancy.spanned(t.reach.tagged)
+		if !spans {
+			one, other, spans = tenancy.spannedCategories(t.reach.categories)
+		}
+		if spans {
 			reasons = append(reasons, fmt.Sprintf("the subject is in the streams of several tenants, such as %q and %q, where it may be different people; limit the erasure to one tenant's prefix", one, other))
 		}
 	}

@@ -22,6 +22,15 @@ type reach struct {
 	shared  uint64   // events of others
 	tagged  []string // the streams with the subject's events, whether or not these change
 	reasons int      // of consumers' failures
+
+	categories map[string][]string // of the subject's events, by type
+}
+
+// noteCategory takes an event of the subject, whether or not it changes.
+func (r *reach) noteCategory(e *firn.Event) {
+	if category := firn.Category(e.Stream); !slices.Contains(r.categories[e.Type], category) {
+		r.categories[e.Type] = append(r.categories[e.Type], category)
+	}
 }
 
 func (r *reach) add(stream string, shared bool) {
@@ -33,16 +42,14 @@ func (r *reach) add(stream string, shared bool) {
 
 // plan fills in what an erasure would change.
 func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, groups *unhandled) error {
-	t.reach = &reach{streams: map[string]bool{}}
+	t.reach = &reach{streams: map[string]bool{}, categories: map[string][]string{}}
 	t.startActorCheck()
 	for c, err := range t.schedules(ctx) {
 		if err != nil {
 			return err
 		}
 		e.Schedules++
-		if c.Cancel {
-			t.reach.shared += c.eventsOfOthers
-		}
+		t.reach.shared += c.eventsOfOthers
 	}
 	e.Through, _ = t.engine.Head()
 	seen := map[string]bool{}

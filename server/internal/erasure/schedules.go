@@ -18,7 +18,9 @@ type scheduleChange struct {
 	command.ScheduleReplacement
 	losesGuard bool // it is cancelled because a condition loses a tag, and has had no match so far
 
-	eventsOfOthers uint64 // for streams that stay, or of another subject with the same key
+	// eventsOfOthers would have fired, but are cancelled. They are for streams that stay, or of another
+	// subject with the same key.
+	eventsOfOthers uint64
 }
 
 // schedules yields the schedules that have events or tags of the target, with these erased.
@@ -109,6 +111,10 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 	if slices.ContainsFunc(s.Writes, t.appendsOutside) {
 		conditions = nil // changing one would cancel those events too
 	}
+	var watched []*firn.Condition // as they are before their tags are erased
+	for _, condition := range command.Conditions(s.Writes) {
+		watched = append(watched, condition.Clone())
+	}
 	blind := false
 	for _, condition := range conditions {
 		for i := range condition.FailIfEventsMatch {
@@ -123,7 +129,27 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 	c.losesGuard = s.Open && blind && !s.Stopped
 	c.ScheduleReplacement = command.ScheduleReplacement{Key: s.Key, Set: s.Set, Writes: s.Writes}
 	c.Cancel = c.losesGuard || s.Open && t.subject == "" && tags.own
+	if !c.Cancel || s.Stopped || c.eventsOfOthers > 0 && t.hasMatched(ctx, watched, s.Set) {
+		c.eventsOfOthers = 0
+	}
 	return c, changed || blind || c.Cancel, nil
+}
+
+// hasMatched reports whether an event has stopped a schedule since it was set, which the schedule shows
+// only after a review. A search that fails proves nothing.
+func (t *target) hasMatched(ctx context.Context, conditions []*firn.Condition, set firn.Position) bool {
+	for _, c := range conditions {
+		q := firn.Query{Stream: c.Stream, Category: c.Category, All: c.Stream+c.Category == "", Match: c.FailIfEventsMatch, From: firn.PositionPoint(max(set, c.After) + 1)}
+		for stored, err := range t.engine.RecordsWithHidden(ctx, q) {
+			if err != nil {
+				break
+			}
+			if c.Covers(stored.Stream) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (t *target) appendsOutside(w command.Write) bool {

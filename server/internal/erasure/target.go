@@ -222,6 +222,9 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 	default:
 		c.fields, ruled = t.rules.EraseSubject(&c.Event, t.subject)
 		t.found = true
+		if t.reach != nil {
+			t.reach.noteCategory(e)
+		}
 		c.Erased = c.Erased || len(c.fields) > 0
 	}
 	before, after := t.tagsOf(e), t.tagsOf(&c.Event)

@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,13 +14,16 @@ import (
 type Tenancy struct {
 	patterns []tenantPrefix          // without an id, for any tenant
 	named    map[string]tenantPrefix // by their text
+	sole     map[string]bool         // prefixes to which some user or role is limited
 }
 
 // tenantPrefix is a prefix such as order-acme-, split around the tenant's id.
 type tenantPrefix struct{ head, id, end string }
 
 // NewTenancy returns one that knows no tenant.
-func NewTenancy() Tenancy { return Tenancy{named: map[string]tenantPrefix{}} }
+func NewTenancy() Tenancy {
+	return Tenancy{named: map[string]tenantPrefix{}, sole: map[string]bool{}}
+}
 
 // AddPattern adds the prefixes that have any id between a head and a separator.
 func (t *Tenancy) AddPattern(head, end string) {
@@ -30,6 +34,9 @@ func (t *Tenancy) AddPattern(head, end string) {
 
 // AddRules adds what one user or role is allowed. If it may erase in a single category, that is a tenant's.
 func (t *Tenancy) AddRules(rules []firn.Rule) {
+	if len(rules) > 0 && !slices.ContainsFunc(rules, func(r firn.Rule) bool { return r.Prefix != rules[0].Prefix }) {
+		t.sole[rules[0].Prefix] = true
+	}
 	erasable := map[string]bool{}
 	for _, r := range rules {
 		if r.Rights&firn.RightErase != 0 {
@@ -98,6 +105,18 @@ func (t Tenancy) spanned(streams []string) (one, other string, spans bool) {
 			if id, _, found := strings.Cut(rest, p.end); ok && found && p.head != "" {
 				return p.String(), p.head + id + p.end, true
 			}
+		}
+	}
+	return "", "", false
+}
+
+// spannedCategories returns the prefixes of two categories that are tenants: each has a user or role of
+// its own, and both have events of one type. Services have types of their own.
+func (t Tenancy) spannedCategories(categoriesByType map[string][]string) (one, other string, spans bool) {
+	for _, typ := range slices.Sorted(maps.Keys(categoriesByType)) {
+		owned := slices.DeleteFunc(slices.Clone(categoriesByType[typ]), func(category string) bool { return !t.sole[category+"-"] })
+		if len(owned) > 1 {
+			return owned[0] + "-", owned[1] + "-", true
 		}
 	}
 	return "", "", false
