@@ -141,6 +141,7 @@ func (o *importOptions) addFlags(f *pflag.FlagSet) {
 	flags.AddList(f, &m.Tags, "tags", "column that holds a list of tags, or KEY=COLUMN to create the tag KEY:VALUE; may be repeated (default: the tags column)")
 	f.StringVar(&m.Category, "category", "", "category to put before the stream names from --stream, joined with '-'; without --stream, applies only to names that are GUIDs or contain no '-'")
 	f.StringVar(&m.TimeZone, "time-zone", "", "time zone for times that have none, such as UTC, Europe/Berlin or +01:00")
+	f.BoolVar(&m.GuessTimes, "guess-times", false, "accept local times that daylight saving repeats or skips; they may be off by an hour")
 	f.StringVar(&m.TimeFormat, "time-format", "", "strptime format for times that begin with the day or the month, such as '%d.%m.%Y %H:%M'")
 	f.StringVar(&m.ContentType, "content-type", "", "content type of the data column, if it is not JSON")
 	f.StringVar(&m.Columns, "columns", "", "comma-separated column names, for a table without a header row")

@@ -114,7 +114,7 @@ func TestImportOfRowsAgain(t *testing.T) {
 			}
 			c = newCLI(t)
 			run(test.first)
-			if r := run(test.second, "--similar", "append"); r.status != exitDone || c.streamsAndTypes() != test.appended {
+			if r := run(test.second, "--similar", "append", "--allow-older"); r.status != exitDone || c.streamsAndTypes() != test.appended {
 				t.Errorf("%s, appending: stored is %s\n%s", test.name, c.streamsAndTypes(), r.err)
 			}
 			continue

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 )
@@ -95,4 +96,32 @@ func TestImportOfASourcesOwnOrder(t *testing.T) {
 	backwards := newCLI(t)
 	backwards.ok("import", file(t, c.ok("export", "b-1", "--from", "2", "--at", "2")))
 	backwards.fails(exitConflict, "after the last stored event", "import", file(t, c.ok("export", "b-1", "--from", "1", "--at", "1")))
+}
+
+func TestImportOfALineThatWasInsertedBeforeStoredOnes(t *testing.T) {
+	c := newCLI(t)
+	const header, first, last = "id,stream,type,time,data\n", "i1,a-1,T,2020-03-01T09:00Z,1\n", "i3,a-1,T,2020-03-03T09:00Z,3\n"
+	path := file(t, header+first+last+"i4,a-1,T,2020-03-04T09:00Z,{\n")
+	c.fails(exitOther, "stopped at this line", "import", path)
+	if err := os.WriteFile(path, []byte(header+first+"i2,a-1,T,2020-03-02T09:00Z,2\n"+last), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.fails(exitConflict, "after the last stored event", "import", path)
+	c.fails(exitConflict, "after the last stored event", "import", path, "--similar", "append")
+	c.ok("import", path, "--allow-older")
+	if got := c.streamsAndTypes(); got != "a-1:T a-1:T a-1:T" {
+		t.Errorf("stored is %s", got)
+	}
+}
+
+func TestImportResumesWithTheFlagThatItsErrorNames(t *testing.T) {
+	for remedy, cells := range map[string]string{"--guess-times": "2020-10-25 02:30,", "--tags =": "2020-10-25 09:00,[x"} {
+		c := newCLI(t)
+		line := []string{"import", file(t, "stream,type,data,time,tags\na-1,A,1,2020-10-24 09:00,x\na-1,B,1,"+cells+"\n"), "--time-zone", "Europe/Berlin"}
+		c.fails(exitOther, remedy, line...)
+		c.ok(append(line, strings.Fields(remedy)...)...)
+		if got := c.streamsAndTypes(); got != "a-1:A a-1:B" {
+			t.Errorf("with %s, stored is %s", remedy, got)
+		}
+	}
 }

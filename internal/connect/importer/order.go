@@ -126,7 +126,7 @@ func (o *order) afterStored(e *Event, end *storedEnd) (why string) {
 	isCounted := im.isOrdered(e) && !v.Sparse && !im.AllowGaps && !im.IgnoreVersions
 	isChecked := im.revisionOf(e) >= 0 && (im.isLive || e.Identity.Unique) // by checkPlaces
 	switch {
-	case end.id.IsZero(), im.Similar == AppendSimilar, end.number > 0 && e.Number >= end.number:
+	case end.id.IsZero(), end.number > 0 && e.Number >= end.number:
 		return ""
 	case isCounted && (isChecked || v.Number-v.First >= end.next), v.Compacted, im.isLive && end.isImported:
 		return ""
@@ -134,6 +134,8 @@ func (o *order) afterStored(e *Event, end *storedEnd) (why string) {
 		return ""
 	case isOlder(e, end.time):
 		return describeOlder(e, end.time, "the last stored event")
+	case im.Similar == AppendSimilar: // the user says that its rows belong after the stored ones
+		return ""
 	case e.Number < end.number && !im.isOrdered(e) && !e.Identity.Redelivered && !e.Time.After(end.time):
 		return fmt.Sprintf("this event of stream %q comes before %s %d, which is already stored, so it would be stored after that one", e.Stream, im.unit, end.number)
 	}

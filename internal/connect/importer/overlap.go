@@ -230,7 +230,7 @@ func (o *overlap) locate(e *Event, row *likeness) (c *cursor, v verdict, err err
 		return c, v, err
 	}
 	window := min(max(4, aheadEvents/len(o.cursors)), pageEvents)
-	if v, err = o.im.follow(c, row, window); v == isSimilar && o.im.Similar != AppendSimilar {
+	if v, err = o.im.follow(c, row, window); v == isSimilar && e.Identity.Derived && o.im.Similar != AppendSimilar {
 		c.pass()
 	}
 	return c, v, err

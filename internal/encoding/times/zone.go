@@ -14,21 +14,18 @@ func LoadZone(name string) (*time.Location, error) {
 // CachedZone is like LoadZone, but returns nil for an unknown name, and for the host's own zone.
 func CachedZone(name string) *time.Location { return policy{}.location(name) }
 
-// InZone returns the moment at which the clocks of a zone show a time, and a warning if they do so
+// InZone returns the moment at which the clocks of a zone show a time, and a doubt if they do so
 // twice or never.
-func InZone(wall time.Time, zone *time.Location) (t time.Time, warning string) {
+func InZone(wall time.Time, zone *time.Location) (t time.Time, doubt string) {
 	t = time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), zone)
 	_, offset := t.Zone()
-	takenAs := func() string {
-		return "; it is taken as UTC" + wall.In(time.FixedZone("", int(wall.Sub(t).Seconds()))).Format("-07:00")
-	}
 	if !t.Add(time.Duration(offset) * time.Second).Equal(wall) {
-		return t, "the time does not exist in " + zone.String() + ", because the clocks are put forward" + takenAs()
+		return t, "does not exist in " + zone.String() + ", because the clocks are put forward"
 	}
 	for _, day := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, other := t.Add(day).Zone()
 		if _, then := t.Add(time.Duration(offset-other) * time.Second).Zone(); other != offset && then == other {
-			return t, "the time is ambiguous: it occurs twice in " + zone.String() + ", because the clocks are put back" + takenAs()
+			return t, "occurs twice in " + zone.String() + ", because the clocks are put back"
 		}
 	}
 	return t, ""

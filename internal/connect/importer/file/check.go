@@ -101,7 +101,7 @@ func (f *File) checkRecords() error {
 		if e.Skip != "" {
 			return nil
 		}
-		if errors.Is(e.Err, mapping.ErrDayAndMonth) {
+		if errors.Is(e.Err, mapping.ErrDayAndMonth) || errors.Is(e.Err, mapping.ErrGuessedTags) {
 			unfit = &fault{r.line, r.column, e.Err}
 			return errEnough
 		}
@@ -113,7 +113,7 @@ func (f *File) checkRecords() error {
 		} else if tried == sampleRecords {
 			return errEnough
 		}
-		flagsFit := fits && f.options.Mapping.TimeFormat == "" && f.mapper.KnowsFirstVersion()
+		flagsFit := fits && f.options.Mapping.TimeFormat == "" && !f.mapper.GuessesTags() && f.mapper.KnowsFirstVersion()
 		isSettled = flagsFit && order.isSettled() && f.mapper.CheckPaths(true) == nil
 		return nil
 	})

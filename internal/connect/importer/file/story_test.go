@@ -55,6 +55,7 @@ func imported(t *testing.T, content string, args ...string) string {
 	flags.BoolVar(&run.AllowGaps, "allow-gaps", false, "")
 	flags.BoolVar(&run.IgnoreVersions, "ignore-versions", false, "")
 	flags.BoolVar(&run.AllowOlder, "allow-older", false, "")
+	flags.BoolVar(&m.GuessTimes, "guess-times", false, "")
 	flags.BoolVar(&o.Reverse, "reverse", false, "")
 	flags.Parse(args)
 

@@ -22,7 +22,9 @@ const (
 type Mapper struct {
 	options Options
 	reader  timeReader
-	paths   []path
+
+	guessesTags bool
+	paths       []path
 
 	system      *system // of the first row that had all columns
 	cloudEvents bool    // the input has CloudEvents
@@ -41,6 +43,7 @@ func New(o Options) (*Mapper, error) {
 			return nil, err
 		}
 	}
+	m.reader.guesses = o.GuessTimes
 	var err error
 	if o.TimeZone != "" {
 		if m.reader.zone, err = times.LoadZone(o.TimeZone); err != nil {

@@ -25,6 +25,10 @@ type Options struct {
 	TimeFormat  string // of times that are not read without it, as for strptime
 	ContentType string // of data that is not JSON
 	Columns     string // the header of a table that has none, separated by commas
+
+	// GuessTimes accepts local times that occur twice or never. It changes no other row, so it is
+	// not in [Options.String], and an import that has stopped at such a time resumes with it.
+	GuessTimes bool
 }
 
 // flagNames are in the order of the fields, and of [Options.values].

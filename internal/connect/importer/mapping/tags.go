@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,6 +17,13 @@ import (
 // tagsColumn holds the tags unless the user names other columns.
 const tagsColumn = "tags"
 
+// ErrGuessedTags says that the column which is taken for the tags has something else. The tags of the
+// input's other rows may then be wrong too.
+var ErrGuessedTags = errors.New("the column tags has an invalid value")
+
+// GuessesTags reports whether a row so far can have had an [ErrGuessedTags].
+func (m *Mapper) GuessesTags() bool { return m.guessesTags }
+
 // formattedNumber matches a tag whose value may be a whole number that a spreadsheet has rewritten.
 var formattedNumber = regexp.MustCompile(`:\d+(\.0+|([.,\pZ]\d{3})+|\.\d+[eE]\+?\d+)$`)
 
@@ -25,13 +33,13 @@ func (c *conversion) tags() error {
 	if c.layout.tags >= 0 && (c.options.Tags == nil || c.is(firnRead)) {
 		tags, err := tagList(c.row.Values[c.layout.tags])
 		tags = tagjson.Union(nil, tags)
-		if err = cmp.Or(err, firn.CheckTags(tags)); err == nil {
-			c.event.Draft.Tags = tags
-		} else if c.is(firnRead) {
+		if err = cmp.Or(err, firn.CheckTags(tags)); err != nil && c.is(firnRead) {
 			return fmt.Errorf("column tags: %w", err)
-		} else { // the column may mean something else
-			c.warn("the column tags has invalid tags, so those events get none; use --tags tags to refuse them and see why, or --tags = to import no tags")
+		} else if err != nil {
+			return fmt.Errorf("%w: %w; if the column means something else, use --tags = to import no tags", ErrGuessedTags, err)
 		}
+		c.event.Draft.Tags = tags
+		c.guessesTags = c.guessesTags || !c.is(firnRead)
 	}
 	if c.is(kurrentDB) {
 		given, _ := kurrentdb.Tags([]byte(c.get(fieldMetadata).Text)) // what is no list of tags stays in the metadata

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn/internal/encoding/times"
@@ -10,9 +11,11 @@ import (
 type timeReader struct {
 	zone   *time.Location // of times that name none; nil: they are refused
 	format *times.Format  // nil: not given
+
+	guesses bool // see [Options.GuessTimes]
 }
 
-// read returns a time in UTC. The warning is set if its zone makes it ambiguous.
+// read returns a time in UTC. The warning is set if it is a guess.
 func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 	t, isLocal, err := r.parse(text)
 	switch {
@@ -20,7 +23,14 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 		return time.Time{}, "", err
 	case !isLocal:
 	case r.zone != nil:
-		t, warning = times.InZone(t, r.zone)
+		wall, doubt := t, ""
+		if t, doubt = times.InZone(wall, r.zone); doubt != "" {
+			offset := wall.In(time.FixedZone("", int(wall.Sub(t).Seconds()))).Format("-07:00")
+			if !r.guesses {
+				return time.Time{}, "", fmt.Errorf("%.40q %s; write it with its offset, as in %s, or use --guess-times", text, doubt, wall.Format("2006-01-02T15:04:05")+offset)
+			}
+			warning = fmt.Sprintf("the time %s; it is taken as UTC%s", doubt, offset)
+		}
 	case !t.IsZero():
 		return time.Time{}, "", needs("--time-zone UTC", "the time %q has no time zone (such as UTC or Europe/Berlin)", text)
 	}
