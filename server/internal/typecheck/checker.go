@@ -86,7 +86,11 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 	if c.Passes(who, writes) {
 		return nil
 	}
-	limited, cancel := limit(ctx)
+	wait := waitMax
+	if deadline, ok := ctx.Deadline(); ok {
+		wait = min(wait, time.Until(deadline)/2) // the append needs time too
+	}
+	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for q := range questions(c.seed, who, writes) {
 		if c.refusal(limited, &q) == nil {
@@ -96,9 +100,7 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 		if err := c.CatchUp(ctx); err != nil {
 			return err
 		}
-		again, cancel := limit(ctx)
-		refusal := c.refusal(again, &q)
-		cancel()
+		refusal := c.refusal(ctx, &q) // without the limit, which would let a known slip pass
 		if refusal == nil {
 			continue
 		}
@@ -112,15 +114,6 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 		}
 	}
 	return nil
-}
-
-// limit leaves an append at least half of its time.
-func limit(ctx context.Context) (context.Context, context.CancelFunc) {
-	wait := waitMax
-	if deadline, ok := ctx.Deadline(); ok {
-		wait = min(wait, time.Until(deadline)/2)
-	}
-	return context.WithTimeout(ctx, wait)
 }
 
 // passes reports whether an entry's answer accepts its question, and still holds.

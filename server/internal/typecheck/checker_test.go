@@ -70,6 +70,22 @@ func TestCallersShareOneSearch(t *testing.T) {
 	}
 }
 
+func TestASlowConfirmationLetsNoSlipPass(t *testing.T) {
+	f := newFixture(t)
+	declared := f.Declared
+	f.CatchUp = func(context.Context) error {
+		f.store("order-1", "Noted")
+		f.Declared = func(wanted func(string) bool) namecheck.Declared {
+			time.Sleep(waitMax + 50*time.Millisecond)
+			return declared(wanted)
+		}
+		return nil
+	}
+	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
+		t.Error(err)
+	}
+}
+
 func TestNewEventsStartNoSearchAgain(t *testing.T) {
 	f := newFixture(t)
 	for i := range 5 {
