@@ -148,7 +148,8 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 		if r := m.scheduleResult(op.Key, m.scheduleOf(op), false); op.RequirePending && r.State != SchedulePending {
 			return r.NotPending()
 		}
-		if _, err := m.plan(op); err != nil {
+		planned, err := m.plan(op)
+		if err != nil {
 			return err
 		}
 		for _, w := range op.Writes {
@@ -162,7 +163,7 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 				return err
 			}
 		}
-		if err := m.judgeSetting(op); err != nil {
+		if err := m.judgeSetting(&planned.ScheduleOp); err != nil {
 			return err
 		}
 	}
@@ -172,7 +173,7 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 // judgeSetting refuses a setting that would lose another schedule, bring one back, or never fire.
 func (m *memory) judgeSetting(op *ScheduleOp) error {
 	before := cmp.Or(m.scheduleOf(op), new(ScheduleInfo))
-	if op.Action != ScheduleSet || continues(op, before) {
+	if op.Action != ScheduleSet || continues(op, before) || m.seriesOf(op).FinishedFor(op) {
 		return nil
 	}
 	if err := before.CheckReplacement(op, scheduledStreams(op.Writes)); err != nil {

@@ -168,4 +168,14 @@ func (s scheduleTester) testStaysStopped() {
 	s.refusesSetting(firn.ErrInvalid, "was skipped", atStartUp())
 	s.append(anew())
 	s.append(atStartUp())
+
+	finished := func() firn.Write {
+		w, past := firn.ScheduleEvery("lease", day, remind("lease-1"), firn.UnlessHas("lease-1", "Closed")), time.Unix(1e9, 0)
+		w.Schedule.Due, w.Schedule.Recurrence.Until = past, past
+		return w
+	}
+	s.append(finished())
+	s.ends(firn.ScheduleFired, "lease")
+	s.append(firn.To("lease-1", firn.Any, draft("Closed")))
+	s.answers(firn.ScheduleFired, finished())
 }

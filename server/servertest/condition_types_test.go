@@ -126,7 +126,12 @@ func TestTheCheckOfTypesSparesWhatIsStored(t *testing.T) {
 		w.Schedule.ID = firn.NewID()
 		return w
 	}
-	attempts := [][]firn.Write{{eventOfType("invoice-1", "Reminded"), unless}, {deadline("cancelled")}, {deadline("pending")}}
+	finished := func() firn.Write {
+		w, past := deadline("finished"), time.Unix(1e9, 0)
+		w.Schedule.In, w.Schedule.Due, w.Schedule.Recurrence = nil, past, firn.Recurrence{Every: time.Hour, Until: past}
+		return w
+	}
+	attempts := [][]firn.Write{{eventOfType("invoice-1", "Reminded"), unless}, {deadline("cancelled")}, {deadline("pending")}, {finished()}}
 	for _, writes := range attempts {
 		wantAccepted(t, db, writes...)
 	}
@@ -137,6 +142,8 @@ func TestTheCheckOfTypesSparesWhatIsStored(t *testing.T) {
 		}
 	}
 	wantAccepted(t, db, deadline("pending"))
+	bank{Client: db, t: t}.awaitSchedule("finished")
+	wantAccepted(t, db, finished())
 	wantMisspelt(t, db, "InvoicePaid", deadline("pending"), unless)
 	wantMisspelt(t, db, "InvoicePaid", deadline("cancelled"))
 	wantMisspelt(t, db, "InvoicePaid", deadline("new"))

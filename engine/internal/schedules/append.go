@@ -170,7 +170,11 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 
 // isJudgedSound reports whether an operation must pass judgeSetting.
 func (a *Applier) isJudgedSound(op *command.ScheduleOp, before *Schedule) bool {
-	return op.Action == firn.ScheduleSet && !continues(op, before) && a.log.Version() >= command.VersionSoundSettings
+	if op.Action != firn.ScheduleSet || a.log.Version() < command.VersionSoundSettings {
+		return false
+	}
+	series := before.seriesFor(op)
+	return !continues(op, before) && !series.FinishedFor(&op.ScheduleOp)
 }
 
 // judgeSetting refuses a setting that would lose another schedule, bring one back, or never fire.

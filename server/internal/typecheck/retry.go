@@ -49,7 +49,9 @@ func isStored(e *engine.Engine, who engine.ScheduleCaller, q *question) (bool, e
 	if errors.Is(err, firn.ErrNotFound) {
 		return false, nil
 	}
-	continues := old.State == firn.SchedulePending || old.State == firn.ScheduleFailed || q.schedule.CausationID == old.ID.String()
+	isOpen := old.State == firn.SchedulePending || old.State == firn.ScheduleFailed
+	isFinished := old.State == firn.ScheduleFired && !old.Recurrence.IsZero()
+	continues := isOpen || isFinished || q.schedule.CausationID == old.ID.String()
 	return continues && slices.ContainsFunc(old.Writes, func(w firn.Write) bool {
 		c, now := w.Condition, q.condition
 		return c != nil && c.Stream == now.Stream && c.Category == now.Category && c.Prefix == now.Prefix && slices.Equal(typesOf(c), q.types)
