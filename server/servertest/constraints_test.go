@@ -246,8 +246,8 @@ func TestSchedulesAreJudgedWhenTheyFire(t *testing.T) {
 		firn.ScheduleAt("rent", at(5), debitOf("account-1", 5), creditOf("account-2", 5)),
 		firn.ScheduleAt("too-late", at(6), debitOf("account-1", 1)),
 		firn.ScheduleAt("settled", at(7), debitOf("account-1", 1), firn.UnlessHas("account-1", "Noted")),
+		booking("Noted", "account-1", 0),
 	)
-	b.accepts(booking("Noted", "account-1", 0))
 	if err := b.ResumeSchedules(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ type Overdue struct {
 
 	next    []byte              // it has the schedules that are due and have a lower o key
 	streams map[string][]string // of those schedules, by o key
-	counts  map[string]int      // of those schedules, by stream
+	ranks   map[string][]uint64 // of their due times, sorted, by stream
 }
 
 // NewOverdue returns an empty Overdue, which must be cleared after its use.
@@ -33,8 +33,11 @@ func (o *Overdue) Clear() {
 	}
 }
 
-// Has reports whether a schedule for a stream was due at the last update.
-func (o *Overdue) Has(stream string) bool { return o.counts[stream] > 0 }
+// Has reports whether a schedule for a stream was due by a time, which is not after the last update's.
+func (o *Overdue) Has(stream string, by time.Time) bool {
+	ranks := o.ranks[stream]
+	return len(ranks) > 0 && ranks[0] <= dueRank(record.Micros(by))
+}
 
 // IsPaused reports whether schedules are paused.
 func (o *Overdue) IsPaused() bool {
@@ -54,7 +57,7 @@ func (o *Overdue) Update(ctx context.Context, now time.Time, counts func(stream 
 	if !complete {
 		o.Clear()
 		o.watch, changes = o.queue.beginWatch(), nil
-		o.next, o.streams, o.counts = o.queue.begin(), map[string][]string{}, map[string]int{}
+		o.next, o.streams, o.ranks = o.queue.begin(), map[string][]string{}, map[string][]uint64{}
 	}
 	if len(changes) == 0 && !isDue(o.next, now) {
 		return nil
@@ -97,15 +100,19 @@ func (o *Overdue) apply(r *Reader, c change, now time.Time, counts func(string) 
 	return nil
 }
 
+// add takes the schedule as the reader has it. That may be newer than the change, and still overdue, as
+// when a recurring schedule catches up.
 func (o *Overdue) add(r *Reader, key []byte, counts func(string) bool) error {
-	o.remove(key)
 	s, err := r.Latest(string(key[orderBytes:]))
-	if err != nil || !s.pending() || !bytes.Equal(s.orderKey(), key) {
-		return err // a later change follows
+	if err != nil || !s.pending() {
+		return err
 	}
+	key = s.orderKey()
+	o.remove(key)
 	streams := slices.DeleteFunc(s.Streams, func(stream string) bool { return !counts(stream) })
 	for _, stream := range streams {
-		o.counts[stream]++
+		i, _ := slices.BinarySearch(o.ranks[stream], rankOf(key)+1)
+		o.ranks[stream] = slices.Insert(o.ranks[stream], i, rankOf(key))
 	}
 	if len(streams) > 0 {
 		o.streams[string(key)] = streams
@@ -115,8 +122,11 @@ func (o *Overdue) add(r *Reader, key []byte, counts func(string) bool) error {
 
 func (o *Overdue) remove(key []byte) {
 	for _, stream := range o.streams[string(key)] {
-		if o.counts[stream]--; o.counts[stream] == 0 {
-			delete(o.counts, stream)
+		ranks := o.ranks[stream]
+		i, _ := slices.BinarySearch(ranks, rankOf(key))
+		copy(ranks[1:], ranks[:i]) // mostly nothing, since the earliest fires first
+		if o.ranks[stream] = ranks[1:]; len(ranks) == 1 {
+			delete(o.ranks, stream)
 		}
 	}
 	delete(o.streams, string(key))
@@ -127,5 +137,7 @@ func isDue(key []byte, now time.Time) bool {
 	if len(key) < orderBytes {
 		return bytes.Compare(key, pendingEnd) < 0
 	}
-	return binary.BigEndian.Uint64(key[orderBytes-8:]) <= dueRank(record.Micros(now))
+	return rankOf(key) <= dueRank(record.Micros(now))
 }
+
+func rankOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[orderBytes-8:]) }

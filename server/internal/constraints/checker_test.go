@@ -36,6 +36,7 @@ type leader struct {
 	beforeLoad  func(ctx context.Context, stream string) error
 	beforeApply func()
 	beforeCheck func(stream string)
+	now         func() time.Time
 	stateBytes  int // the least capacity of a state
 	invariants  atomic.Pointer[snapshot.Declared]
 	loads       atomic.Int64
@@ -54,7 +55,7 @@ func newLeader(t *testing.T, stateBytes int) *leader {
 }
 
 func startLeader(t *testing.T, stateBytes int) *leader {
-	l := &leader{t: t, store: enginetest.Open(t, enginetest.Options{})}
+	l := &leader{t: t, now: time.Now, store: enginetest.Open(t, enginetest.Options{})}
 	l.beforeLoad = func(context.Context, string) error { return nil }
 	l.beforeApply, l.beforeCheck = func() {}, func(string) {}
 	l.store.Apply(&command.Version{To: command.VersionNow})
@@ -80,9 +81,7 @@ func (l *leader) define(body string) {
 
 func (l *leader) Leadership() (uint64, <-chan struct{}, error) { return 1, nil, nil }
 
-func (l *leader) ReadIndex(context.Context) error { return nil }
-
-func (l *leader) AgreedTime() (time.Time, bool) { return time.Now(), true }
+func (l *leader) AgreedTime() (time.Time, bool) { return l.now(), true }
 
 func (l *leader) Propose(_ context.Context, item []byte) (command.Result, error) {
 	parsed, err := command.ParseItem(item)
@@ -214,6 +213,78 @@ func (l *leader) stallLoads() chan<- error {
 		}
 	}
 	return ending
+}
+
+func (l *leader) schedule(changes ...firn.Write) {
+	for _, w := range changes {
+		w.Schedule.ID = firn.NewID()
+	}
+	if err := l.store.Apply(l.item(changes...))[0].Err; err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+func TestAppendThatGoesAroundAgainStaysAheadOfADeadline(t *testing.T) {
+	l := newLeader(t, 0)
+	funding := book(1, 1)
+	l.want(l.start(funding), nil)
+	l.schedule(firn.ScheduleIn("deadline", time.Hour, book(1, 1)))
+	var ahead, checks atomic.Int64
+	l.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	late := make(chan (<-chan error), 1)
+	l.beforeCheck = func(string) {
+		if checks.Add(1) == 3 { // the round has the retry, which will send the credit around again
+			ahead.Store(int64(2 * time.Hour))
+			late <- l.start(book(1, -7))
+		}
+	}
+	l.applying.Lock()
+	answers := []<-chan error{l.start(book(1, 1))}
+	testenv.Await(t, "the first round is proposed", func() bool { return l.entries.Load() == 2 })
+	answers = append(answers, l.start(funding), l.start(book(1, 5)))
+	l.applying.Unlock()
+	for _, answer := range answers {
+		l.want(answer, nil)
+	}
+	l.schedule(firn.CancelSchedule("deadline"))
+	l.want(<-late, nil)
+}
+
+func TestAppendsThatWaitForADeadlineKeepTheirOrderAcrossALoad(t *testing.T) {
+	l := newLeader(t, 0)
+	l.want(l.start(book(1, 1)), nil)
+	l.schedule(firn.ScheduleAt("deadline", time.Unix(1, 0), book(1, 1)))
+	var looks atomic.Int64
+	l.now = func() time.Time {
+		looks.Add(1)
+		return time.Now()
+	}
+	loaded := make(chan struct{})
+	l.beforeLoad = func(context.Context, string) error {
+		<-loaded
+		return nil
+	}
+	credit := l.start(book(1, 5))
+	testenv.Await(t, "the credit waits", func() bool { return looks.Load() > 1 })
+	l.ForgetAll()
+	debit := l.start(book(1, -6))
+	time.Sleep(100 * time.Millisecond) // for the credit to look again
+	l.schedule(firn.CancelSchedule("deadline"))
+	close(loaded)
+	l.want(credit, nil)
+	l.want(debit, nil)
+}
+
+func TestAppendDoesNotWaitForLaterDeadlines(t *testing.T) {
+	l := newLeader(t, 0)
+	arrival := time.Now().Add(time.Hour).Truncate(time.Second)
+	l.schedule(firn.ScheduleAt("earlier", arrival, book(1, 1)), firn.ScheduleAt("later", arrival.Add(time.Second), book(1, 1)))
+	var looks atomic.Int64
+	l.now = func() time.Time { return arrival.Add(time.Duration(looks.Add(1)-1) * time.Minute) }
+	answer := l.start(book(1, 1))
+	testenv.Await(t, "the append waits", func() bool { return looks.Load() > 2 })
+	l.schedule(firn.CancelSchedule("earlier"))
+	l.want(answer, nil)
 }
 
 func TestWaitingAppendsKeepTheirOrderAndShareEntries(t *testing.T) {
@@ -379,8 +450,8 @@ func TestPackedStatesNeedNoLoadUntilTheyAreOutdated(t *testing.T) {
 // The verdict of the second firing builds on the first, whose schedule is cancelled before it is applied.
 func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 	l := newLeader(t, 0)
-	l.store.Apply(l.item(firn.ScheduleIn("a", 0, book(1, 1))), l.item(firn.ScheduleIn("b", 0, book(1, 2))))
 	l.want(l.start(book(1, 0)), nil) // so that no Fire waits for a load
+	l.store.Apply(l.item(firn.ScheduleIn("a", 0, book(1, 1))), l.item(firn.ScheduleIn("b", 0, book(1, 2))))
 	l.beforeApply = sync.OnceFunc(func() { l.store.Apply(l.item(firn.CancelSchedule("a"))) })
 	fire := func() []firn.ScheduleResult {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -26,7 +26,8 @@ type deadlines struct {
 	overdue engine.OverdueStreams
 	defined firn.Position // of the constraints by which overdue has chosen its streams
 	term    uint64        // in which this node has applied all entries of earlier leaders
-	err     error         // of the last look
+	now     time.Time     // of the last look
+	err     error         // likewise
 
 	// Guarded by Checker.mu.
 	arrivals uint64 // the number of the latest request
@@ -62,8 +63,8 @@ func (c *Checker) updateOverdue(r *round) error {
 	}
 	d.term, d.defined = term, r.defined
 	protections, _ := r.definitions.Protections()
-	now, _ := c.o.Log.AgreedTime()
-	return d.overdue.Update(c.ctx, now, protections.Constrains)
+	d.now, _ = c.o.Log.AgreedTime()
+	return d.overdue.Update(c.ctx, d.now, protections.Constrains)
 }
 
 // needsLook reports whether the last look was too early for a request. It needs Checker.mu.
@@ -73,7 +74,10 @@ func (d *deadlines) needsLook(r *request, in *round) bool {
 
 // lateStream returns the stream for which an append has to wait, or nil. It needs Checker.mu.
 func (d *deadlines) lateStream(r *request) *stream {
-	i := slices.IndexFunc(r.places, func(p place) bool { return d.overdue.Has(p.stream.name) || len(d.waiting[p.stream]) > 0 })
+	if r.dueBy.IsZero() { // or it would wait for as long as further schedules become due
+		r.dueBy = d.now
+	}
+	i := slices.IndexFunc(r.places, func(p place) bool { return d.overdue.Has(p.stream.name, r.dueBy) || len(d.waiting[p.stream]) > 0 })
 	if r.isFire || i < 0 {
 		return nil
 	}

@@ -29,6 +29,7 @@ type request struct {
 
 	// Guarded by Checker.mu.
 	arrival      uint64             // see [deadlines]
+	dueBy        time.Time          // it follows the schedules that were due then
 	protections  engine.Protections // by which its streams were chosen
 	places       []place            // one for each of these streams
 	slow         bool               // it is evaluated in a round of its own, as each Fire is

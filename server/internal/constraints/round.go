@@ -126,10 +126,13 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			c.unpinAll(next)
 			c.findStreams(next)
 			c.pushFront([]*request{next})
-		case unloaded >= 0:
+		case unloaded >= 0 && len(c.deadlines.waiting[late]) == 0: // or it would be parked before those
 			c.park(next, next.places[unloaded].stream, r.definitions)
 		case c.deadlines.err != nil && !next.isFire:
 			next.fail(c.deadlines.err)
+		case late != nil && late.round == r: // an earlier append may yet go around again, and must stay first
+			c.pushFront([]*request{next})
+			return nil, failed
 		case late != nil:
 			c.awaitDeadline(next, late)
 		case next.isSlow():
