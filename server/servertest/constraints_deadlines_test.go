@@ -3,14 +3,25 @@
 package servertest_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
 )
 
 const windowFold = `fold: account
@@ -83,4 +94,55 @@ func TestOverdueDeadlinesUnderAPause(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.refuses(firn.ErrInvalid, "the constraint window", creditOf("account-1", 1))
+}
+
+func TestAppendsFollowAScheduleThatCatchesUp(t *testing.T) {
+	const missed = 50
+	b := newBank(t, windowFold)
+	interest := firn.ScheduleEvery("interest", 24*time.Hour, creditOf("account-1", 1))
+	interest.Schedule.Due = time.Now().Add(time.Hour - missed*24*time.Hour)
+	b.accepts(interest)
+	var callers sync.WaitGroup
+	for range 8 {
+		callers.Go(func() {
+			if done, err := b.Append(t.Context(), creditOf("account-1", 1)); err != nil || done.Writes[0].FirstRevision < missed {
+				t.Errorf("got %+v, %v", done, err)
+			}
+		})
+	}
+	callers.Wait()
+}
+
+func TestOtherProtocolsDoNotRetryUnderAPause(t *testing.T) {
+	t.Parallel()
+	kurrent := servertest.FreeAddress(t)
+	b := bankOn(t, servertest.StartInMemory(t, 1, func(_ int, c *server.Config) { c.Listen.KurrentDB = kurrent }), windowFold)
+	if err := b.PauseSchedules(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	b.accepts(windowEnds("account-1", 0))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	door := httpDoor{client: http.DefaultClient, url: "http://" + b.cluster.HTTP(0)}
+	if err := door.do(ctx, "POST /v1/append?timeout=5m", appendBody([]firn.Write{creditOf("account-1", 1)}, true), nil); !errors.Is(err, firn.ErrUnavailable) {
+		t.Fatalf("over HTTP: %v", err)
+	}
+
+	conn := succeeds(grpc.NewClient("passthrough:///"+kurrent, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy()))(t)
+	defer conn.Close()
+	call := succeeds(pb.NewStreamsClient(conn).BatchAppend(ctx))(t)
+	appendTo := func(stream string) *pb.BatchAppendResp {
+		event := &pb.ProposedMessage{Id: kurrentdb.UUID(firn.NewID()), Data: []byte(`{"amount":1}`), Metadata: map[string]string{"type": "Credited", "content-type": firn.JSON}}
+		_ = call.Send(&pb.BatchAppendReq{ // if it fails, the reason comes with the answer
+			CorrelationId: event.Id, IsFinal: true, ProposedMessages: []*pb.ProposedMessage{event},
+			Options: &pb.WriteOptions{StreamIdentifier: kurrentName(stream), Any: &pb.Empty{}},
+		})
+		return succeeds(call.Recv())(t)
+	}
+	if e := appendTo("account-1").Error; e == nil || e.Code != int32(codes.FailedPrecondition) || !strings.Contains(e.Message, "firn schedule resume") {
+		t.Errorf("in a batch: %v", e)
+	}
+	if e := appendTo("account-2").Error; e != nil {
+		t.Errorf("another stream gets %v", e)
+	}
 }

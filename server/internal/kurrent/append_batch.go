@@ -177,7 +177,8 @@ func (c *batchCall) finish(b *batch) error {
 // answer returns the errors that must end the call, since only that makes a client
 // connect again.
 func (c *batchCall) answer(b *batch, success *pb.Success, err error) error {
-	nodeAway := errors.Is(err, firn.ErrUnavailable) && !service.FromArchive(err)
+	e, ok := errors.AsType[*firn.Error](err)
+	nodeAway := ok && e.Kind == firn.ErrUnavailable && e.Stream == "" && !service.FromArchive(err)
 	if nodeAway || errors.Is(err, firn.ErrNotLeader) || errors.Is(err, firn.ErrUnauthenticated) {
 		return err
 	}

@@ -106,6 +106,8 @@ func (d *Door) exceptionOf(err error) *exception {
 		return &exception{codes.FailedPrecondition, "stream-deleted", message, []string{"stream-name", e.Stream}}
 	case e.Kind == firn.ErrForbidden:
 		return &exception{codes.PermissionDenied, "access-denied", e.Message, nil}
+	case e.Kind == firn.ErrUnavailable && e.Final: // neither another node nor a retry would help
+		return &exception{code: codes.FailedPrecondition, message: e.Message}
 	case e.Kind == firn.ErrNotLeader:
 		if leader := endPoint(d.guard.LeaderAddress(DoorName)); leader != nil {
 			return &exception{codes.NotFound, "not-leader", "Leader info available", // for Python

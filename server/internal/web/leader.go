@@ -38,7 +38,8 @@ func (d *Door) answerAtLeader(ctx context.Context, a *answer, c *rest.Call, time
 		}
 		unknown := errors.Is(err, firn.ErrUnknown)
 		mayBeDone = mayBeDone || unknown
-		again := errors.Is(err, firn.ErrNotLeader) || errors.Is(err, firn.ErrUnavailable) || unknown && !c.Route.Is(rest.Once)
+		mayPass := errors.Is(err, firn.ErrUnavailable) && !asError(err).Final
+		again := errors.Is(err, firn.ErrNotLeader) || mayPass || unknown && !c.Route.Is(rest.Once)
 		if again && time.Since(start)+retryPause < timeout+wait {
 			select {
 			case <-time.After(retryPause):
