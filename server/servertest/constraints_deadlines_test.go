@@ -93,7 +93,9 @@ func TestOverdueDeadlinesUnderAPause(t *testing.T) {
 	if err := b.ResumeSchedules(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	b.refuses(firn.ErrInvalid, "the constraint window", creditOf("account-1", 1))
+	if _, err := b.Append(t.Context(), creditOf("account-1", 1)); !errors.As(err, new(*firn.ConstraintError)) {
+		t.Errorf("after the pause: %v", err)
+	}
 }
 
 func TestAppendsFollowAScheduleThatCatchesUp(t *testing.T) {
