@@ -144,8 +144,8 @@ test("an invalid traceparent is ignored", async () => {
 
 test("a repeat is recognised with another trace, or with none", async () => {
   const events = [{ type: "A" }, { type: "A", metadata: { b: 1, a: 2 } }];
-  const writes = [...events, { schedule: "again", due: "1h", events }];
   for (const [i, first] of [untraced, firn].entries()) {
+    const writes = [...events, { schedule: `again-${i}`, due: "1h", events }];
     const append = (client: Firn) => client.append(`again-${i}`, writes, { commandId: `c${i}` });
     await append(first);
     for (const client of [untraced, firn]) assert.equal((await append(client)).repeated, true);
