@@ -6,7 +6,7 @@ import { fits, fitsExactly, fitsOutline, pairUp } from "./decided-twice.js";
 import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { type InputForms, inputForms, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
-import { stringifyJson } from "./json.js";
+import { stringify } from "./json.js";
 import { type CommandMark, lastUnchecked } from "./mark.js";
 import type { EventPage } from "./read.js";
 import { exactDate } from "./time.js";
@@ -172,8 +172,9 @@ async function returnsExactly(replay: Replay, target: Target, events: Recorded[]
   if (!events[0]) return false;
   if (!replay.hasState && events.every((event) => event.stream === target.stream)) return true;
   const content = (all: readonly (NewEvent | Recorded)[]) =>
-    stringifyJson(
+    stringify(
       all.map(({ stream = target.stream, type, data, tags = [] }) => [stream, type, data, tags]),
+      { allowsBytes: true },
     );
   const decided = await replay.decideBefore(events[0].position);
   return content(decided.filter(isEvent)) === content(events);

@@ -4,7 +4,7 @@
 import { InvalidError } from "./errors.js";
 import { commandUuid, nameId } from "./ids.js";
 import { withNames } from "./input-names.js";
-import { isObject, type Json, parseJson, stringifyJson } from "./json.js";
+import { isObject, type Json, parseJson, stringify } from "./json.js";
 import type { Query, Scope } from "./types.js";
 
 export function targetFingerprint(
@@ -28,7 +28,7 @@ export interface InputForms {
 }
 
 export async function inputForms(commandId: string, input: unknown): Promise<InputForms> {
-  const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
+  const value = (parseJson(stringify([input], { allowsBytes: true })) as Json[])[0] ?? null;
   if (value === null || hidesFields(input, value)) {
     throw new InvalidError(
       "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; pass a plain object, or add toJSON",

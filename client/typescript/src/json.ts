@@ -140,11 +140,16 @@ function newMarking() {
   return { prefix, marked: new RegExp(`"${prefix}([^"]+)"`, "g") };
 }
 
-/** `JSON.stringify` writes them as `{}`. */
-const opaque = [Map, Set, ArrayBuffer, Promise];
+/** `JSON.stringify` leaves out their content. */
+const opaque = [Map, Set, ArrayBuffer, Promise, RegExp, Error, Blob];
 
 /** Like `JSON.stringify`, with `bigint` and `Decimal`. It refuses what JSON would lose. */
 export function stringifyJson(value: unknown): string {
+  return stringify(value, { allowsBytes: false });
+}
+
+/** Bytes become an object such as `{"0":1}`, which is only good for comparing them. */
+export function stringify(value: unknown, { allowsBytes }: { allowsBytes: boolean }): string {
   if (isPlain(value, 0)) return JSON.stringify(value);
   marking ??= newMarking();
   const { prefix, marked } = marking;
@@ -153,9 +158,12 @@ export function stringifyJson(value: unknown): string {
     if (typeof item === "bigint" || item instanceof Decimal) return `${prefix}${item}`;
     if (item instanceof Date) return formatTime(item);
     const notFinite = typeof converted === "number" && !Number.isFinite(converted);
-    if (notFinite || (isContainer(converted) && opaque.some((type) => converted instanceof type))) {
+    if (!notFinite && !isContainer(converted)) return converted;
+    const isBytes = !allowsBytes && ArrayBuffer.isView(converted);
+    if (notFinite || isBytes || opaque.some((type) => converted instanceof type)) {
+      const what = notFinite ? item : `an instance of ${converted.constructor.name}`;
       throw new InvalidError(
-        `${key ? JSON.stringify(key) : "the value"} is ${item}, which JSON cannot hold; pass a finite number, an array or a plain object`,
+        `${key ? JSON.stringify(key) : "the value"} is ${what}, which JSON cannot hold; pass a finite number, a string, an array or a plain object`,
       );
     }
     return converted;

@@ -58,6 +58,11 @@ const silenceMaxMs = 10_000; // a node sends a comment every 3 s
 
 /** Writes a whole Decimal as `100e0`, because the node takes `100` for an integer. */
 function encodeArg(arg: unknown): unknown {
+  if (ArrayBuffer.isView(arg)) {
+    throw new InvalidError(
+      "an argument is bytes; pass upper-case hexadecimal text, and compare it with hex(column)",
+    );
+  }
   const isWhole = arg instanceof Decimal && /^-?\d+$/.test(arg.digits);
   return isWhole ? new Decimal(`${arg.digits}e0`) : arg;
 }

@@ -370,3 +370,27 @@ test("a worker and the test helpers keep what they were given", async () => {
   spoil(expected);
   await checking;
 });
+
+test("a value that JSON would lose is refused, in data and in SQL", async () => {
+  const [bytes, stream] = [Uint8Array.of(1), `lossy-${crypto.randomUUID()}`];
+  for (const value of [bytes, Float32Array.of(1), new Error("no"), /a/, new Blob(["a"])]) {
+    const refusal = { name: "InvalidError", message: /"value" is an instance of/ };
+    await assert.rejects(firn.append(stream, [{ type: "Noted", data: { value } }]), refusal);
+  }
+  for (const value of [bytes, Buffer.of(1)]) {
+    await assert.rejects(firn.sql("SELECT ?", [value]), /hexadecimal/);
+    assert.throws(() => firn.watch("SELECT :value", { value }), /hexadecimal/);
+  }
+  assert.deepEqual(await firn.sql("SELECT hex(x'0a') = ? AS same", ["0A"]), [{ same: 1 }]);
+
+  // A command's input is only compared.
+  const decide = (commandInput: unknown) =>
+    firn.decide(
+      { initial: () => 0, evolve: () => 0 },
+      { stream, commandId: stream, commandInput },
+      () => [{ type: "Noted", data: bytes }],
+    );
+  await decide({ bytes });
+  assert.ok((await decide({ bytes })).repeated);
+  await assert.rejects(decide({ bytes: Uint8Array.of(2) }), { name: "IdReusedError" });
+});
