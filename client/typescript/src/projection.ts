@@ -2,11 +2,14 @@
 
 import type { Pool } from "pg";
 import { signal as abortSignal, checked } from "./arguments.js";
+import { checkpointsOf } from "./checkpoints.js";
 import { type Firn, sessionOf } from "./firn.js";
+import { optionsOf } from "./options.js";
 import { checkPool } from "./projection/database.js";
 import { type Plan, type ProjectionDefinition, planOf } from "./projection/definition.js";
 import { Runner } from "./projection/runner.js";
 import { type Written, waitFor } from "./projection/wait.js";
+import { head } from "./read.js";
 import type { Session } from "./session.js";
 import type { CallOptions, EventShape } from "./types.js";
 
@@ -44,8 +47,11 @@ export class Projection<E extends EventShape = EventShape, const T extends strin
     signal?.throwIfAborted();
   }
 
-  /** Resolves once the tables include an append. See the function `waitFor`. */
-  waitFor(written: Written, options?: CallOptions): Promise<number> {
-    return waitFor(this.#pool, this.#plan.name, written, options);
+  /** Like the function `waitFor`, but throws `OtherHistoryError` if a restore has lost the append. */
+  async waitFor(written: Written, options: CallOptions = {}): Promise<number> {
+    const asked = checked("waitFor", { ...options, waitFor: written }, optionsOf.head);
+    const setAside = await waitFor(this.#pool, this.#plan.name, written, options);
+    if (checkpointsOf(asked.waitFor)) await head(this.#session.transport.forOperation(), asked);
+    return setAside;
   }
 }

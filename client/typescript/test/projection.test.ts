@@ -237,8 +237,37 @@ test("a handler may use savepoints, but not keep the client", async (t) => {
   const { ended } = start(counting({ also }));
   await wait(await add("aa"));
   assert.deepEqual(await counts(), { a: 2 });
-  assert.throws(() => kept?.query("SELECT 1"), /after its handler had returned/);
-  await assert.rejects(ended, { name: "ProjectionError", message: /may lack writes/ });
+  await assert.rejects(async () => kept?.query("SELECT 1"), /after its handler had returned/);
+  // That error may end the process, so the tables are marked by now.
+  await assert.rejects(wait({ position: 1 }, 50), /late query; rebuild it/);
+  const refusal = { name: "ProjectionError", message: /may lack writes/ };
+  await assert.rejects(ended, refusal);
+  await assert.rejects(counting().run(), refusal);
+
+  await counting().rebuild();
+  start(counting());
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 3 });
+});
+
+test("a build that had a late query starts again", async (t) => {
+  const { add, counting, counts, sql } = await prepare(t);
+  await add("a");
+  await assert.rejects(counting({ also: () => assert.fail(), attempts: 1 }).rebuild());
+  await sql("INSERT INTO counts_1 VALUES ('a', 5)");
+  await sql("UPDATE firn_projections SET run = 'late-query'");
+  await counting().rebuild();
+  assert.deepEqual(await counts(), { a: 1 });
+});
+
+test("a wait refuses a lost append whose position the tables have passed", async (t) => {
+  const { add, counting, start } = await prepare(t);
+  const projection = counting();
+  start(projection);
+  const written = await add("a");
+  await projection.waitFor(written);
+  const lost = { position: written.position, time: new Date(Number(written.time) - 1000) };
+  await assert.rejects(projection.waitFor(lost), OtherHistoryError);
 });
 
 test("a late query of a failed attempt does not stop the runner", async (t) => {

@@ -57,7 +57,7 @@ export class Applier {
             }
             ms = performance.now() - began;
           },
-          this.#sets.onLateQuery,
+          () => this.#sets.onLateQuery(set),
         );
       });
     } catch (error) {

@@ -102,15 +102,16 @@ export class Transaction {
   async lend(
     views: readonly string[],
     use: (client: PoolClient) => unknown,
-    onLate: () => void,
+    onLate: () => Promise<void>,
   ): Promise<void> {
     let [isLent, hasReturned] = [true, false];
     const query = (...args: [string | { text?: string }]) => {
       if (!isLent) {
-        if (hasReturned) onLate(); // after a failure, nothing is committed
-        throw new Error(
+        const error = new Error(
           "a query came after its handler had returned; await each query, and rebuild the projection",
         );
+        if (!hasReturned) throw error; // after a failure, nothing is committed
+        return onLate().then(() => Promise.reject(error)); // the error may end the process
       }
       // Any further statement would be committed on its own.
       if (!this.isOpen) throw new Error(ended);

@@ -16,7 +16,7 @@ import type { Plan } from "./definition.js";
 import { Moved, ProjectionError } from "./errors.js";
 import { type Page, readHead, readPage, type Stamp } from "./page.js";
 import { Replacement } from "./replacement.js";
-import { live, lost, noHistory, Sets, type TableSet } from "./sets.js";
+import { incomplete, live, lost, noHistory, Sets, type TableSet } from "./sets.js";
 import { checkTypes } from "./types.js";
 
 const lockedQuietMs = 10_000;
@@ -88,6 +88,7 @@ export class Runner {
       }
       this.#sets.checkNoLateQuery();
     } finally {
+      await this.#sets.end();
       for (const set of [this.#claimed, this.#replacement.paused]) {
         // If this fails, the others wait for `takeover`.
         if (set) await this.#sets.release(set).catch(() => {});
@@ -147,6 +148,11 @@ export class Runner {
   /** Returns the set to fill, or nothing while another runner is alive. */
   async #claim(): Promise<TableSet | undefined> {
     let found = await this.#find();
+    if (found.run === incomplete && found.state === "building") {
+      await this.#sets.drop(found); // nobody has read it, so it starts again
+      throw new Moved();
+    }
+    this.#sets.checkNoLateQuery(found);
     if (found.run !== this.#sets.run) {
       this.#endIfRebuilt(found, false);
       const row = JSON.stringify(found);

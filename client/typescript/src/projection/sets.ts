@@ -2,6 +2,7 @@
 
 import type { Pool } from "pg";
 import { newId } from "../ids.js";
+import { waitAtMost } from "../time.js";
 import { type Transaction, transact } from "./database.js";
 import type { Plan, Tables } from "./definition.js";
 import { Moved, ProjectionError, SupersededError } from "./errors.js";
@@ -12,6 +13,12 @@ import { obeyPolicies, restrictTables, show } from "./views.js";
 export const noHistory = "00000000-0000-0000-0000-000000000000";
 /** As the run of a set whose checkpoint the store has refused. */
 export const lost = "other-history";
+/** As the run of a set that may lack the writes of a late query. */
+export const incomplete = "late-query";
+
+// Only pg lets a query come late, so the other languages lack this statement.
+const markIncomplete = "UPDATE firn_projections SET run = $1 WHERE name = $2 AND set_number = $3";
+const markMaxMs = 1000; // a handler that waits for the mark may hold the row's lock
 
 const ownObjects = {
   firn_projections: sql.createSets,
@@ -49,7 +56,8 @@ export class Sets {
   readonly #plan: Plan;
   readonly #name: string;
   readonly #pool: Pool;
-  #hadLateQuery = false;
+  #lateSet: TableSet | undefined;
+  #marking = Promise.resolve();
 
   constructor(plan: Plan, pool: Pool) {
     this.#plan = plan;
@@ -57,13 +65,26 @@ export class Sets {
     this.#pool = pool;
   }
 
-  /** The application may swallow the query's own error, so the run has to fail too. */
-  readonly onLateQuery = () => {
-    this.#hadLateQuery = true;
-  };
+  /** The application may swallow the query's own error, so this run and later ones have to fail too. */
+  onLateQuery(set: TableSet): Promise<void> {
+    if (!this.#lateSet) this.#marking = this.#markIncomplete(set);
+    this.#lateSet ??= set;
+    return waitAtMost(this.#marking, markMaxMs);
+  }
 
-  checkNoLateQuery(): void {
-    if (!this.#hadLateQuery) return;
+  /** Repeats the mark, which may have met a lock, or a row that was not committed yet. */
+  async end(): Promise<void> {
+    if (this.#lateSet) await this.#markIncomplete(this.#lateSet);
+  }
+
+  /** If it fails, the errors of the query and of the run still ask for a rebuild. */
+  async #markIncomplete({ number }: TableSet): Promise<void> {
+    const mark = (tx: Transaction) => tx.rows(markIncomplete, incomplete, this.#name, number);
+    await this.transact(mark).catch(() => {});
+  }
+
+  checkNoLateQuery(found?: TableSet): void {
+    if (!this.#lateSet && found?.run !== incomplete) return;
     throw new ProjectionError(
       `projection ${this.#name} has refused a query that came after its handler had returned, so its tables may lack writes; await each query, and rebuild the projection`,
     );
@@ -159,7 +180,7 @@ export class Sets {
       await tx.lend(
         state === "building" ? tables : [],
         (client) => setup?.(client, names),
-        this.onLateQuery,
+        () => this.onLateQuery(created),
       );
       for (const [table, real] of Object.entries(names)) {
         if (await tx.exists(real.replaceAll('"', ""))) continue;

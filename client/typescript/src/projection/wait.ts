@@ -6,7 +6,7 @@ import { formatTime, pause, waitAtMost } from "../time.js";
 import type { CallOptions, Position } from "../types.js";
 import { checkPool, transact } from "./database.js";
 import { microsOf } from "./page.js";
-import { lost } from "./sets.js";
+import { incomplete, lost } from "./sets.js";
 import { selectProgress } from "./statements.js";
 
 /** An append's result, or an event. Its time reveals a checkpoint from before a restore. */
@@ -21,7 +21,7 @@ const lookMinMs = 250; // the last look at the checkpoint needs time too
 /**
  * Resolves once a projection's tables include an append, whichever process projects. Otherwise it
  * throws `TimeoutError`, by default after 30 s. The result is the number of events up to there
- * that a Go runner has set aside.
+ * that a Go runner has set aside. It asks no node, so it can miss that a restore has lost the append.
  */
 export async function waitFor(
   pool: Pool,
@@ -50,6 +50,8 @@ export async function waitFor(
     const isOlder = stamped !== null && Number(stamped) < micros;
     if (!progress) {
       problem = "no tables serve under that name in the current schema; start a runner";
+    } else if (run === incomplete) {
+      problem = "its tables may lack the writes of a late query; rebuild it";
     } else if (Number(checkpoint) < position && run !== lost) {
       problem = `it is at position ${checkpoint}; check its runner`;
     } else if (isOlder || run === lost) {
