@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -39,6 +41,78 @@ class ReusedArgumentsTest {
 
   @SuppressWarnings("ArrayRecordComponent")
   record Packed(List<Counted> items, Map<String, Integer> sizes, int[] codes) {}
+
+  /** Its id alone makes it equal, and a getter fills its list. */
+  public static final class Line {
+    public String id = "Aa";
+    private long amount;
+    private @Nullable List<String> notes;
+
+    public long getAmount() {
+      return amount;
+    }
+
+    public void setAmount(long amount) {
+      this.amount = amount;
+    }
+
+    public List<String> getNotes() {
+      if (notes == null) {
+        notes = new ArrayList<>();
+      }
+      return notes;
+    }
+
+    public void setNotes(List<String> notes) {
+      this.notes = notes;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Line line && line.id.equals(id);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
+  }
+
+  record Billed(Line line) {}
+
+  @Test
+  void changeThatKeepsTheHashCodeIsRefused() {
+    var line = new Line();
+    List<Runnable> changes =
+        List.of(() -> line.setAmount(-1), () -> line.setAmount(7), () -> line.id = "BB");
+    for (Runnable change : changes) {
+      NewEvent event = NewEvent.of(stream, new Billed(line));
+      change.run();
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> firn.append(event))
+          .withMessageContaining("NewEvent.of has changed");
+    }
+  }
+
+  @Test
+  void getterMayFillItsField() {
+    NewEvent event = NewEvent.of(stream, new Billed(new Line()));
+    firn.append(event);
+    firn.append(event);
+    assertThat(firn.read(stream).toList()).hasSize(2);
+  }
+
+  @Test
+  void loopMayReuseOneObject() {
+    var packed = new Packed(List.of(new Counted(0)), Map.of(), new int[1]);
+    for (int i = 0; i < 200; i++) {
+      packed.codes()[0] = i;
+      firn.append(NewEvent.of(stream, packed));
+    }
+    assertThat(firn.read(stream).as(Packed.class).toList())
+        .map(event -> event.data().codes()[0])
+        .containsExactlyElementsOf(IntStream.range(0, 200).boxed().toList());
+  }
 
   @Test
   void untypedArgumentsAreCopied() {

@@ -7,12 +7,12 @@ import io.github.firndb.Expect;
 import io.github.firndb.Payload;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.EventType;
-import io.github.firndb.internal.ContentHash;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Events;
 import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.internal.Names;
 import io.github.firndb.internal.Params;
+import io.github.firndb.internal.Passed;
 import io.github.firndb.json.Json;
 import java.time.Instant;
 import java.util.Base64;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 public final class NewEvent implements Part {
   private final Json fields; // all but the data, as the HTTP API names them
   private final @Nullable Object data;
-  private final ContentHash asPassed; // of typed data
+  private final @Nullable Passed typed;
   private final @Nullable Expect expect;
 
   private NewEvent(
-      Json fields, @Nullable Object data, ContentHash asPassed, @Nullable Expect expect) {
+      Json fields, @Nullable Object data, @Nullable Passed typed, @Nullable Expect expect) {
     this.fields = fields;
     this.data = data;
-    this.asPassed = asPassed;
+    this.typed = typed;
     this.expect = expect;
   }
 
@@ -87,7 +87,9 @@ public final class NewEvent implements Part {
             .put("stream", Names.require(stream, "stream name"))
             .put("type", Names.require(type, "type"))
             .build();
-    return new NewEvent(fields, data, ContentHash.of(isTyped(data) ? data : null), null);
+    boolean isTyped = data != null && !(data instanceof Json) && !(data instanceof Payload);
+    Passed typed = isTyped ? new Passed(requireNonNull(data), "NewEvent.of") : null;
+    return new NewEvent(fields, data, typed, null);
   }
 
   /** Returns the name of the event's stream. */
@@ -107,11 +109,7 @@ public final class NewEvent implements Part {
 
   /** Reports whether the data is an instance that the codec encodes. */
   public boolean isTyped() {
-    return isTyped(data);
-  }
-
-  private static boolean isTyped(@Nullable Object data) {
-    return data != null && !(data instanceof Json) && !(data instanceof Payload);
+    return typed != null;
   }
 
   /** Returns the tags. */
@@ -137,7 +135,7 @@ public final class NewEvent implements Part {
   /** Sets what must hold for the event's stream before the append. */
   public NewEvent expect(Expect expect) {
     return new NewEvent(
-        fields.toBuilder().put("expect", Params.expect(expect)).build(), data, asPassed, expect);
+        fields.toBuilder().put("expect", Params.expect(expect)).build(), data, typed, expect);
   }
 
   /** Makes the append a conflict if the stream already has an event of one of these types. */
@@ -226,15 +224,13 @@ public final class NewEvent implements Part {
           .put("data_base64", Base64.getEncoder().encodeToString(payload.bytes()))
           .build();
     }
-    if (isTyped()) {
-      asPassed.check(data, "NewEvent.of");
-    }
-    Json value = data instanceof Json json ? json : Json.parse(EventClasses.encode(data, codec));
+    Object value =
+        typed == null ? data : Json.parse(typed.<byte[]>encode(v -> EventClasses.encode(v, codec)));
     return fields.toBuilder().put("data", value).build();
   }
 
   private NewEvent with(String name, @Nullable Object value) {
-    return new NewEvent(fields.toBuilder().put(name, value).build(), data, asPassed, expect);
+    return new NewEvent(fields.toBuilder().put(name, value).build(), data, typed, expect);
   }
 
   @Override

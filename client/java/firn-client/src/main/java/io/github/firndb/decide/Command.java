@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.github.firndb.CommandId;
 import io.github.firndb.Query;
 import io.github.firndb.Selection;
-import io.github.firndb.internal.ContentHash;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Names;
+import io.github.firndb.internal.Passed;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,19 +26,17 @@ public final class Command {
   final Selection target;
 
   final @Nullable CommandId id;
-  private final @Nullable Input input;
+  final @Nullable Passed input;
   final int tries;
   final boolean lastEventOnly;
 
   /** Empty if every new event is a conflict. */
   final List<String> conflictingTypes;
 
-  private record Input(Object value, ContentHash asPassed) {}
-
   private Command(
       Selection target,
       @Nullable CommandId id,
-      @Nullable Input input,
+      @Nullable Passed input,
       int tries,
       boolean lastEventOnly,
       List<String> conflictingTypes) {
@@ -112,17 +110,8 @@ public final class Command {
    *     reads back with all its fields, or a collection or map of these
    */
   public Command input(Object input) {
-    var given = new Input(requireNonNull(input, "input"), ContentHash.of(input));
+    var given = new Passed(requireNonNull(input, "input"), "Command.input");
     return new Command(target, id, given, tries, lastEventOnly, conflictingTypes);
-  }
-
-  /** Returns the input, and throws if it has changed since it was set. */
-  @Nullable Object input() {
-    if (input == null) {
-      return null;
-    }
-    input.asPassed().check(input.value(), "Command.input");
-    return input.value();
   }
 
   /** Sets how often the command is tried before a conflict is thrown. The default is 20. */

@@ -53,7 +53,8 @@ final class EarlierCommand {
   EarlierCommand(
       Session session, Mark mark, Command command, Function<Position, List<Part>> decideBefore) {
     this.session = session;
-    this.forms = InputForms.of(mark, command.input(), session.codec());
+    Object input = command.input == null ? null : command.input.value();
+    this.forms = InputForms.of(mark, input, session.codec());
     this.mark = forms == null ? mark : mark.withInput(forms.fingerprint());
     this.target = command.target;
     this.decideBefore = decideBefore;

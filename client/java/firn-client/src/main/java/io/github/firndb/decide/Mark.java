@@ -2,6 +2,7 @@ package io.github.firndb.decide;
 
 import io.github.firndb.CommandId;
 import io.github.firndb.codec.Codec;
+import io.github.firndb.internal.Passed;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -12,14 +13,14 @@ record Mark(CommandId command, UUID target, @Nullable UUID input) {
   /** Returns null for a command without an id. */
   static @Nullable Mark of(Command command, Codec codec) {
     CommandId id = command.id;
-    Object given = command.input();
+    Passed given = command.input;
     if (id == null) {
       if (given != null) {
         throw new IllegalArgumentException("the command has an input but no id; set both");
       }
       return null;
     }
-    UUID input = given == null ? null : fingerprint(id, given, codec);
+    UUID input = given == null ? null : given.encode(value -> fingerprint(id, value, codec));
     return new Mark(id, Fingerprints.ofTarget(id, command.target), input);
   }
 
