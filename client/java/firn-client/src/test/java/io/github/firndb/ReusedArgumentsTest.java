@@ -44,9 +44,19 @@ class ReusedArgumentsTest {
 
   /** Its id alone makes it equal, and a getter fills its list. */
   public static final class Line {
-    public String id = "Aa";
+    public String id;
     private long amount;
     private @Nullable List<String> notes;
+
+    @JsonCreator
+    public Line(
+        @JsonProperty("id") String id,
+        @JsonProperty("amount") long amount,
+        @JsonProperty("notes") @Nullable List<String> notes) {
+      this.id = id;
+      this.amount = amount;
+      this.notes = notes;
+    }
 
     public long getAmount() {
       return amount;
@@ -82,7 +92,7 @@ class ReusedArgumentsTest {
 
   @Test
   void changeThatKeepsTheHashCodeIsRefused() {
-    var line = new Line();
+    var line = new Line("Aa", 0, null);
     List<Runnable> changes =
         List.of(() -> line.setAmount(-1), () -> line.setAmount(7), () -> line.id = "BB");
     for (Runnable change : changes) {
@@ -96,7 +106,7 @@ class ReusedArgumentsTest {
 
   @Test
   void getterMayFillItsField() {
-    NewEvent event = NewEvent.of(stream, new Billed(new Line()));
+    NewEvent event = NewEvent.of(stream, new Billed(new Line("Aa", 0, null)));
     firn.append(event);
     firn.append(event);
     assertThat(firn.read(stream).toList()).hasSize(2);

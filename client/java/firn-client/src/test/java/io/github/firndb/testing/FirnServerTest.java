@@ -66,8 +66,7 @@ class FirnServerTest {
   @Test
   void appliesDefinitionsAndSignsIn(@TempDir Path definitions) throws IOException {
     Files.writeString(definitions.resolve("mail.yaml"), "group: mail\ncategory: letter\n");
-    try (var server =
-        FirnServer.start(FirnServer.options().definitions(definitions).flags("-o", "table"))) {
+    try (var server = FirnServer.start(FirnServer.options().definitions(definitions))) {
       String token =
           Json.parse(server.run("user", "create", "boss", "--role=admin")).get("token").asString();
       assertThatIllegalStateException()
