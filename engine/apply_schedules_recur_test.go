@@ -47,9 +47,9 @@ func TestCatchingUpHoldsBackOnlyItsStreams(t *testing.T) {
 	s := openScheduling(t)
 	s.now = time.Date(2030, 3, 30, 0, 0, 0, 0, time.UTC) // summer time begins on the next day
 	each := firn.ScheduleCron("each", "30 2 * * *", "Europe/Zurich", firn.To("each", firn.Any, firn.Draft{Type: "Due", Metadata: []byte(`{"a":{}} `)}))
-	each.Schedule.Recurrence.CatchUp = firn.CatchUpAll
-	s.Apply(s.item(each, firn.ScheduleIn("single", 36*time.Hour, dueEvent("each", "")), firn.ScheduleIn("other", 70*time.Hour, dueEvent("other", "")),
-		firn.ScheduleCron("once", "0 9 * * *", "Europe/Zurich", dueEvent("once", ""))))
+	once := firn.ScheduleCron("once", "0 9 * * *", "Europe/Zurich", dueEvent("once", ""))
+	once.Schedule.Recurrence.CatchUp = firn.CatchUpOnce
+	s.Apply(s.item(each, firn.ScheduleIn("single", 36*time.Hour, dueEvent("each", "")), firn.ScheduleIn("other", 70*time.Hour, dueEvent("other", "")), once))
 	s.now = s.now.AddDate(0, 0, 3)
 	s.fireAll()
 	s.wantEvents(
@@ -66,7 +66,7 @@ func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
 	s := openScheduling(t)
 	daily := func(start time.Time) *command.Append {
 		w := firn.ScheduleCron("k", "@daily", "UTC", dueEvent("a", ""))
-		w.Schedule.Due = start
+		w.Schedule.Due, w.Schedule.Recurrence.CatchUp = start, firn.CatchUpOnce
 		return s.item(w)
 	}
 	start := s.now

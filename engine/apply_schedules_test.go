@@ -105,7 +105,7 @@ func TestOutdatedFire(t *testing.T) {
 	for name, between := range map[string]func() command.Item{
 		"cancelled": func() command.Item { return s.item(firn.CancelSchedule("k")) },
 		"moved":     func() command.Item { return s.item(firn.RescheduleIn("k", time.Hour)) },
-		"replaced":  func() command.Item { return s.item(firn.ScheduleIn("k", 0, dueEvent("other-1", ""))) },
+		"replaced":  func() command.Item { return s.item(firn.ScheduleIn("k", 0, dueEvent("other-1", "")).RequirePending()) },
 		"fired":     func() command.Item { return s.due() },
 		"paused":    func() command.Item { return &command.PauseSchedules{Paused: true} },
 		"defined": func() command.Item {

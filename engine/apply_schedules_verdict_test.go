@@ -97,7 +97,11 @@ func TestDeadlineRemembers(t *testing.T) {
 			}
 			steps := strings.Fields(story.steps + " " + ending)
 			t.Run(strings.Join(steps, ","), func(t *testing.T) {
-				s := openScheduling(t)
+				version := uint64(command.VersionNow)
+				if strings.HasPrefix(story.steps, "paid set") || strings.HasPrefix(story.steps, "rule untagged set") {
+					version = command.Version7 // a later one refuses the setting
+				}
+				s := openSchedulingAt(t, version)
 				s.do(s.item(orderEvent("order-1", "Placed")))
 				for _, step := range steps {
 					s.deadlineStep(step, firn.ScheduleIn("k", time.Hour, dueEvent("order-1", ""), condition))

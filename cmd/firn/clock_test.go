@@ -136,8 +136,7 @@ func (s skipping) eachOccurrenceFires() {
 	s.want(exitUsage, "by 20000d: a schedule recurs", "clock", "advance", "20000d")
 	s.Advance(3 * oneDay)
 	s.Jump(4 * oneDay)
-	s.wantDays("daily-1", began, 1, 2, 3, 7)
-	s.want(exitDone, `"missed":3`, "read", "daily-1")
+	s.wantDays("daily-1", began, 1, 2, 3, 7, 7, 7, 7)
 	s.want(exitDone, "", "schedule", "delete", "daily")
 }
 

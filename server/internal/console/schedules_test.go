@@ -26,7 +26,7 @@ func testSchedules(u user) {
 	u.get("schedules?state=late").is(http.StatusBadRequest)
 
 	u.must(u.db.Append(u.Context(), firn.ScheduleCron("alarm/00", "0 6 29 2 *", "Europe/Zurich", ring)))
-	u.get("schedules?prefix=alarm/00").has("Repeats 0 6 29 2 * in Europe/Zurich").follow("alarm/00").has("Fires once for all", "Not yet")
+	u.get("schedules?prefix=alarm/00").has("Repeats 0 6 29 2 * in Europe/Zurich").follow("alarm/00").has("Fires for each", "Not yet")
 
 	other := u.addUser("no-alarms", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"cart-"}})
 	other.get("schedules").has("No pending schedules")

@@ -125,7 +125,7 @@ func TestAnAppendThatIsSentBackDoesNotFollowALaterOne(t *testing.T) {
 			answers, writes := make(chan error, 1), encoded("order-1")
 			done := func(_ firn.Appended, err error) { answers <- err }
 			first := pendingAppend{service: s.service, ctx: ctx, writes: writes, ticket: s.service.tickets.draw(ctx, writes), done: done}
-			first.check("")
+			first.check("", true)
 			second := encoded(later)
 			// Two streams can share a counter.
 			for later != "order-1" && s.service.tickets.draw(ctx, second).counter == first.ticket.counter {

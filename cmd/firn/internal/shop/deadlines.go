@@ -24,19 +24,26 @@ func (p *past) schedule(ctx context.Context, db *client.Client, opened time.Time
 	for _, d := range p.deadlines {
 		writes = append(writes, deadlineAt(d.stream, opened.Add(d.due)))
 	}
-	paid, now := p.payments(), opened.Add(age)
-	skipped, cancelled := paid[len(paid)-2].stream, paid[len(paid)-3].stream
+	const teapot, sale = "product-teapot", "product-teapot/sale"
+	head, _, err := db.Head(ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	now, unlessRestocked := opened.Add(age), firn.UnlessHas(teapot, "ProductRestocked")
+	unlessRestocked.Condition.After = head
 	restocked := firn.Draft{Type: "ProductRestocked", Tags: []string{"product:teapot"}, Data: []byte(`{"sku":"teapot","quantity":48}`)}
-	writes = append(writes, p.refund, deadlineAt(skipped, now), deadlineAt(cancelled, now.Add(paymentTerm)),
-		firn.ScheduleAt("product-teapot/restock", now, firn.To("product-teapot", firn.Any, restocked)))
+	writes = append(writes, p.refund,
+		firn.ScheduleAt(teapot+"/restock", now.Add(-time.Second), firn.To(teapot, firn.Any, restocked)),
+		firn.ScheduleAt(teapot+"/reminder", now, firn.To(teapot, firn.Any, firn.Draft{Type: "DeliveryOverdue", Data: []byte("{}")}), unlessRestocked),
+		firn.ScheduleAt(sale, now.Add(paymentTerm), firn.To(teapot, firn.Any, firn.Draft{Type: "SaleStarted", Data: []byte("{}")})))
 
-	_, err := db.Schedule(ctx, writes[0].Schedule.Key)
+	_, err = db.Schedule(ctx, writes[0].Schedule.Key)
 	if errors.Is(err, firn.ErrNotFound) {
 		_, err = db.Append(ctx, writes...)
 	}
 	if err != nil {
 		return err
 	}
-	_, err = db.Append(ctx, firn.CancelSchedule(deadlineKey(cancelled)))
+	_, err = db.Append(ctx, firn.CancelSchedule(sale))
 	return err
 }
