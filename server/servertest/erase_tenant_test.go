@@ -22,7 +22,7 @@ func TestATenantLeavesAllFiles(t *testing.T) {
 			return w
 		}
 		for _, w := range []firn.Write{
-			schedule("a", time.Hour, "order-replaced"), firn.ScheduleIn("a", time.Hour, firn.To("other-1", firn.Any, firn.Draft{Type: "T"})),
+			schedule("a", time.Hour, "order-replaced"), firn.ScheduleIn("a", time.Hour, firn.To("other-1", firn.Any, firn.Draft{Type: "T"})).RequirePending(),
 			schedule("b", time.Hour, "order-cancelled"), firn.CancelSchedule("b"), schedule("c", time.Millisecond, "order-fired"),
 			firn.To("order-tombstoned", firn.Any, p.order("a tombstoned stream")),
 		} {

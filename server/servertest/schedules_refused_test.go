@@ -23,7 +23,8 @@ func TestACertainRefusalIsReportedAtCreation(t *testing.T) {
 		firn.ScheduleIn("no constraints", time.Hour, booking("Debit", "other-1", 5)),
 	}
 	b.accepts(setting...)
-	define(t, b.Client, firn.FoldDefinition, "account", strings.Replace(accountFold, "Debited: .balance -= $event.data.amount", "Debited: fail", 1))
+	noDebits := strings.Replace(accountFold, "Debited: .balance -= $event.data.amount", "Debited: fail", 1)
+	succeeds(b.DefineWithOptions(t.Context(), firn.NewID(), firn.FoldDefinition, "account", []byte(noDebits), firn.Any, firn.DefineOptions{Weaken: true}))(t)
 	if !b.accepts(setting...).Repeated {
 		t.Error("the retry is not recognised")
 	}

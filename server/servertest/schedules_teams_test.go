@@ -72,7 +72,7 @@ func TestTeamsShareScheduleKeys(t *testing.T) {
 	if e := events.event(t); e.CausationID != ofPay.ID.String() || e.Actor != "pay" {
 		t.Errorf("moved by its id, the schedule appends %+v", e)
 	}
-	change(shop, firn.ScheduleAt(key, due, secretEvent("order-2")))
+	change(shop, firn.ScheduleAt(key, due, secretEvent("order-2")).RequirePending())
 	if info := succeeds(pay.Schedule(ctx, key))(t); info.ID != ofPay.ID || info.State != firn.ScheduleFired {
 		t.Errorf("after another team has used the key again, the schedule is %+v", info)
 	}
@@ -92,9 +92,9 @@ func TestScheduleShowsOnlyWhatMayBeRead(t *testing.T) {
 	blind := as(t, c.Address(0), token)
 
 	skips := follow(t, boss, firn.Query{Stream: firn.SchedulesStream, Types: []string{firn.TypeScheduleSkipped}})
-	succeeds(boss.Append(ctx, secretEvent("payroll-1"), secretEvent("order-1")))(t)
-	succeeds(boss.Append(ctx, firn.ScheduleIn("boss", 0, secretEvent("order-1"), firn.Check("payroll-2", firn.None), firn.UnlessHas("payroll-1", "Due"))))(t)
-	succeeds(shop.Append(ctx, firn.ScheduleIn("shop", 0, secretEvent("order-1"), firn.UnlessHas("order-1", "Due"))))(t)
+	succeeds(boss.Append(ctx, secretEvent("payroll-1"),
+		firn.ScheduleIn("boss", 0, secretEvent("order-1"), firn.Check("payroll-2", firn.None), firn.UnlessHas("payroll-1", "Due"))))(t)
+	succeeds(shop.Append(ctx, secretEvent("order-1"), firn.ScheduleIn("shop", 0, secretEvent("order-1"), firn.UnlessHas("order-1", "Due"))))(t)
 	succeeds(blind.Append(ctx, firn.ScheduleIn("blind", time.Hour, secretEvent("order-1"))))(t)
 	skips.event(t)
 	skips.event(t)

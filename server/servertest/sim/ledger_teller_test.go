@@ -111,8 +111,9 @@ func (t *teller) next() {
 		if t.random.IntN(4) == 0 {
 			writes = t.oddTransfer()
 		}
-		if t.random.IntN(3) == 0 {
-			writes = append(writes, t.condition())
+		if t.random.IntN(3) == 0 { // a condition that fails already would be refused
+			unreached := firn.Check(journalStream, firn.At(1<<30))
+			writes = append(writes, pick(t.random, []firn.Write{unreached, unreached, t.unlessClosing()}))
 		}
 		writes = []firn.Write{posting("Noted", journalStream, 0), scheduled(t.soon(), writes...)}
 	case len(t.finished) > 0: // also of those that were refused, and may pass now
@@ -156,9 +157,17 @@ func (t *teller) expectation(stream string) firn.Expectation {
 	return firn.None
 }
 
-// condition mostly fails, because every account was credited, and none is ever closed.
+// condition mostly fails, because every account was credited.
 func (t *teller) condition() firn.Write {
-	return firn.UnlessHas(accountName(t.random.IntN(ledgerAccounts)), pick(t.random, []string{"Credited", "Credited", "Closed"}))
+	if t.random.IntN(3) == 0 {
+		return t.unlessClosing()
+	}
+	return firn.UnlessHas(accountName(t.random.IntN(ledgerAccounts)), "Credited")
+}
+
+// unlessClosing holds, because no event has a tag.
+func (t *teller) unlessClosing() firn.Write {
+	return firn.Unless(firn.Match{{Types: []string{"Debited"}, Tags: []string{"closing"}}}).InStream(accountName(t.random.IntN(ledgerAccounts)))
 }
 
 // soon is often a time at which others are due too.

@@ -2,6 +2,8 @@ package sim
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/base32"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -39,7 +41,7 @@ func (g *group) run() {
 				g: g, number: g.number*g.c.o.Clients + i, random: rand.New(rand.NewPCG(g.random.Uint64(), 0)),
 				last: make(map[string]firn.Expectation), at: g.random.IntN(8),
 			}
-			u.decider = check.Decider{Random: u.random, Scope: g.category(), Client: i, Types: []string{g.category() + "T", g.category() + "U"}}
+			u.decider = check.Decider{Random: u.random, Scope: g.category(), Client: i, Types: typesOf(g.category())}
 			clients.Go(func() {
 				if u.run() > 0 {
 					busy.Add(1)
@@ -347,4 +349,10 @@ func (u *user) change() {
 		u.learn(err)
 		u.elsewhere(err)
 	}
+}
+
+// typesOf returns two types that resemble no others, so that none is taken for a misspelling.
+func typesOf(category string) []string {
+	letters := base32.StdEncoding.EncodeToString(new(sha256.Sum256([]byte(category)))[:])
+	return []string{letters[:10], letters[10:20]}
 }
