@@ -112,7 +112,8 @@ func (t *teller) next() {
 			writes = t.oddTransfer()
 		}
 		if t.random.IntN(3) == 0 { // a condition that fails already would be refused
-			unreached := firn.Check(journalStream, firn.At(1<<30))
+			unreached := posting("Noted", journalStream, 0)
+			unreached.Expect = firn.At(1 << 30)
 			writes = append(writes, pick(t.random, []firn.Write{unreached, unreached, t.unlessClosing()}))
 		}
 		writes = []firn.Write{posting("Noted", journalStream, 0), scheduled(t.soon(), writes...)}
