@@ -80,7 +80,7 @@ func TestATypeWithoutEventsIsAccepted(t *testing.T) {
 	wantAccepted(t, db, eventOfType("payment-1", "Closed"), firn.UnlessHas("a-2", "OrderClosed"))
 
 	// Deleted events show that a type is right, and that no other is wrong.
-	wantAccepted(t, db, eventOfType("c-1", "Tiled"), eventOfType("c-1", "Shiped"), eventOfType("c-2", "Tilted"))
+	wantAccepted(t, db, eventOfType("c-1", "Tiled"), eventOfType("c-1", "Shippxd"), eventOfType("c-2", "Tilted"))
 	succeeds(db.Change(t.Context(), "c-1", firn.Any, firn.Delete{}))(t)
 	wantAccepted(t, db, firn.UnlessHas("c-3", "Tiled", "Shipped"))
 }
@@ -191,6 +191,6 @@ func TestTheCheckOfTypesSeesOldLayers(t *testing.T) {
 	c.Run(0)
 	c.AwaitReady()
 	db = c.Dial()
-	wantMisspelt(t, db, `did you mean "Shipped"`, firn.UnlessHas("order-2", "Shiped"))
+	wantMisspelt(t, db, `did you mean "Shipped"`, firn.UnlessHas("order-2", "Shippxd"))
 	wantMisspelt(t, db, `did you mean "Cancelled"`, firn.UnlessHas("order-2", "Canceled"))
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -109,6 +110,11 @@ func TestRealBroker(t *testing.T) {
 	target := b.createTopic("events")
 	t.Setenv(PasswordVariable, "hunter2")
 	args := []string{"consume", "g", "--addr", node.Address(0), "--kafka", b.sasl, "--topic", "events", "--kafka-sasl", "SCRAM-SHA-512", "--kafka-user", "firn"}
+	with := func(flag, value string) []string {
+		changed := slices.Clone(args)
+		changed[slices.Index(args, flag)+1] = value
+		return changed
+	}
 	start := func() *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), program, args...)
 		cmd.Stderr = &b.log
@@ -122,9 +128,9 @@ func TestRealBroker(t *testing.T) {
 	}
 
 	fill(t, db, streams, events-1)
-	servertest.Firn(t, "", append(args, "--kafka-user", "nobody")...).Want(t, 8, "Kafka refused the user")
-	servertest.Firn(t, "", append(args, "--kafka-sasl", "PLAIN")...).Want(t, 8, "does not offer SASL with PLAIN")
-	servertest.Firn(t, "", append(args, "--topic", "other")...).Want(t, 4, "Kafka has no topic other")
+	servertest.Firn(t, "", with("--kafka-user", "nobody")...).Want(t, 8, "Kafka refused the user")
+	servertest.Firn(t, "", with("--kafka-sasl", "PLAIN")...).Want(t, 8, "does not offer SASL with PLAIN")
+	servertest.Firn(t, "", with("--topic", "other")...).Want(t, 4, "Kafka has no topic other")
 	servertest.Firn(t, "", "consume", "g", "--addr", node.Address(0), "--kafka", b.sasl, "--topic", "events").Want(t, 8, "--kafka-sasl")
 	for round := range 3 {
 		consumer := start()
