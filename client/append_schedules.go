@@ -36,6 +36,9 @@ func (c *Client) appendEncoded(ctx context.Context, cmd *firn.Command, writes []
 			r.stream, r.ids = string(w.Stream), append(r.ids, d.ID)
 		}
 	}
+	if len(ops) > 0 {
+		r.scheduling = message
+	}
 	eventIDs := r.ids
 	for _, op := range ops {
 		r.ids = append(r.ids, op.ID)

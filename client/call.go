@@ -18,6 +18,8 @@ type request struct {
 	dryRun  bool      // it changes nothing, although its kind does
 	stream  string    // for an error about an unknown outcome
 	ids     []firn.ID // likewise
+
+	scheduling *wire.Append // the message, if it has operations on schedules
 }
 
 // changes reports whether the outcome is unknown from when the request is sent until a node
@@ -132,6 +134,10 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	}
 	if err := t.checkVersion(ctx, r); err != nil {
 		return nil, false, err
+	}
+	// For Firn 0.6: its nodes have no number for the default catch-up, and get their own default.
+	if v := conn.welcome.Version; v == 1 && r.scheduling != nil {
+		r.body = v.AppendFrame(nil, 0, r.scheduling)[wire.HeaderBytes:]
 	}
 	if err := conn.checkRequest(r.kind, r.body); err != nil {
 		return nil, false, err
