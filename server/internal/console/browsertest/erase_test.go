@@ -22,8 +22,11 @@ func testErase(b tab) {
 	b.sees("main > [role=alert]:not([hidden])", "nothing was erased")
 	b.press("#confirm", "guest:2"+kb.Enter)
 	b.sees("#erasures tbody tr", "not yet")
+	b.sees("#erasures tbody tr", "incomplete")
 
-	b.open("erase?name=guest:3")
+	b.open("erase")
+	b.press("#name", "guest:3"+kb.Enter)
+	b.sees("main", "leave personal data")
 	b.audit("erase")
 	b.open("stream?name=guest-2&at=0")
 	b.sees("#revision-0", "erased")
