@@ -69,6 +69,14 @@ func TestALostResultIsRefusedOnEveryNode(t *testing.T) {
 			}
 		}
 
+		after := func(result firn.Appended) error {
+			_, err := numbersOf(ctx, restored, firn.Query{All: true, From: firn.PositionPoint(result.Position + 1), CheckpointTime: result.Time})
+			return err
+		}
+		if kept, gone := after(survived), after(lost); kept != nil || !errors.Is(gone, firn.ErrOtherHistory) {
+			t.Errorf("reads after a result that is kept: %v, and after a lost one: %v", kept, gone)
+		}
+
 		// A mark is the only result that Go's calls take.
 		all := firn.Match{{Types: []string{"B"}}}
 		if _, err := restored.Append(ctx, firn.UnlessSince(all, mark)); !errors.Is(err, firn.ErrOtherHistory) {

@@ -5,12 +5,12 @@
 //
 // Most conditions cost no read. The [catalog] has the types of the whole store, and an answer holds until
 // that gains a type or a definition changes. Only if some stream has a similar type is the store searched
-// for it in the condition's [scope], and from then on only its new events.
+// for it in the condition's [scope], and from then on only its new events. An append waits for a search.
+// If its time runs out, the next search continues where that one has stopped.
 package typecheck
 
 import (
 	"context"
-	"errors"
 	"hash/maphash"
 	"sync"
 	"sync/atomic"
@@ -24,12 +24,6 @@ import (
 )
 
 const (
-	// waitMax is how long an append waits for searches. After that it passes unchecked.
-	waitMax = time.Second
-
-	// pauseFactor times as long as an unfinished search took, appends do not wait for the next.
-	pauseFactor = 20
-
 	// glanceEventsMax is how many new events Passes looks at.
 	glanceEventsMax = 1 << 13
 
@@ -86,22 +80,18 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 	if c.Passes(who, writes) {
 		return nil
 	}
-	wait := waitMax
-	if deadline, ok := ctx.Deadline(); ok {
-		wait = min(wait, time.Until(deadline)/2) // the append needs time too
-	}
-	limited, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
 	for q := range questions(c.seed, who, writes) {
-		if c.refusal(limited, &q) == nil {
-			continue
+		refusal, err := c.refusal(ctx, &q)
+		if refusal != "" { // this node may lack the type's first event, its declaration, or the append's first attempt
+			if err := c.CatchUp(ctx); err != nil {
+				return err
+			}
+			refusal, err = c.refusal(ctx, &q)
 		}
-		// This node may lack the type's first event, its declaration, or the append's first attempt.
-		if err := c.CatchUp(ctx); err != nil {
-			return err
+		if err != nil {
+			return unchecked(err)
 		}
-		refusal := c.refusal(ctx, &q) // without the limit, which would let a known slip pass
-		if refusal == nil {
+		if refusal == "" {
 			continue
 		}
 		if retried, err := isRetry(ctx, c.Engine, writes); retried || err != nil {
@@ -110,7 +100,7 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 		if stored, err := isStored(c.Engine, schedules, &q); err != nil {
 			return err
 		} else if !stored {
-			return refusal
+			return firn.Errorf(firn.ErrInvalid, "%s", refusal)
 		}
 	}
 	return nil
@@ -122,11 +112,8 @@ func (c *Checker) passes(e *entry, s *scope) bool {
 	if a == nil || a.refusal != "" {
 		return false
 	}
-	if !a.pausedUntil.IsZero() {
-		return time.Now().Before(a.pausedUntil)
-	}
 	sight := c.Engine.Sight(time.Time{})
-	if a.head >= sight.Head() {
+	if a.head >= sight.Head() || a.isDeclared && a.definedAt == sight.DefinedAt() {
 		return true
 	}
 	listed := c.catalog.latest.Load()
@@ -145,35 +132,33 @@ func (c *Checker) passes(e *entry, s *scope) bool {
 	return true
 }
 
-// refusal returns nil if a question's types are not misspelt, or if that cannot be found out in time.
-func (c *Checker) refusal(ctx context.Context, q *question) error {
+// refusal says which of a question's types is misspelt, or returns "".
+func (c *Checker) refusal(ctx context.Context, q *question) (string, error) {
 	e := c.findOrAdd(q.key)
 	head, _ := c.Engine.Head()
 	select {
 	case e.searching <- struct{}{}:
 		defer func() { <-e.searching }()
 	case <-ctx.Done():
-		return nil
+		return "", ctx.Err()
 	}
 	if c.passes(e, &q.scope) {
-		return nil
+		return "", nil
 	}
-	a := e.answer.Load()
-	if a == nil || a.head < head || !a.pausedUntil.IsZero() {
-		begun := time.Now()
-		var err error
-		if a, err = c.search(ctx, q, a); err != nil {
-			if !errors.Is(ctx.Err(), context.Canceled) { // a caller who leaves shows nothing about the search
-				e.answer.Store(&answer{pausedUntil: time.Now().Add(pauseFactor * time.Since(begun))})
-			}
-			return nil
-		}
-		e.answer.Store(a)
+	earlier := e.answer.Load()
+	if earlier != nil && earlier.head >= head {
+		return earlier.refusal, nil
 	}
-	if a.refusal == "" {
-		return nil
+	var a *answer
+	err := engine.RetryAfterLoss(func() (err error) {
+		a, err = c.search(ctx, q, earlier)
+		return err
+	})
+	if err != nil {
+		return "", err
 	}
-	return firn.Errorf(firn.ErrInvalid, "%s", a.refusal)
+	e.answer.Store(a)
+	return a.refusal, nil
 }
 
 func (c *Checker) find(key uint64) *entry {

@@ -70,22 +70,6 @@ func TestCallersShareOneSearch(t *testing.T) {
 	}
 }
 
-func TestASlowConfirmationLetsNoSlipPass(t *testing.T) {
-	f := newFixture(t)
-	declared := f.Declared
-	f.CatchUp = func(context.Context) error {
-		f.store("order-1", "Noted")
-		f.Declared = func(wanted func(string) bool) namecheck.Declared {
-			time.Sleep(waitMax + 50*time.Millisecond)
-			return declared(wanted)
-		}
-		return nil
-	}
-	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
-		t.Error(err)
-	}
-}
-
 func TestNewEventsStartNoSearchAgain(t *testing.T) {
 	f := newFixture(t)
 	for i := range 5 {
@@ -116,18 +100,38 @@ func TestASimilarTypeIsNoticedWhenItReachesTheCategory(t *testing.T) {
 	}
 }
 
-func TestAnUnfinishedSearchRefusesNothing(t *testing.T) {
+func TestAnUnfinishedSearchLetsNoSlipPass(t *testing.T) {
 	f := newFixture(t)
 	f.catalog.updating <- struct{}{}
-	if err := f.check("order-2", "OrderPayed"); err != nil || !f.Passes(nil, unlessHas("order-2", "OrderPayed")) {
-		t.Fatalf("the append is refused, or the next one would wait: %v", err)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	err := f.Check(ctx, nil, engine.ScheduleCaller{}, unlessHas("order-2", "OrderPayed"))
+	if !errors.Is(err, firn.ErrTimeout) || f.Passes(nil, unlessHas("order-2", "OrderPayed")) {
+		t.Fatalf("the append or the next one passes unchecked: %v", err)
 	}
 	<-f.catalog.updating
-	for _, e := range f.entries {
-		e.answer.Store(&answer{pausedUntil: time.Now()})
-	}
 	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
-		t.Errorf("after the pause: %v", err)
+		t.Errorf("the retry has ended with %v", err)
+	}
+}
+
+func TestADeclaredTypeNeedsNoSearch(t *testing.T) {
+	f := newFixture(t)
+	undeclared := f.Declared
+	f.Declared = func(wanted func(string) bool) namecheck.Declared {
+		d := undeclared(wanted)
+		d.Schemas = namecheck.NewSchemas(d.Upcasters)
+		d.Schemas.Add("order", "OrderPayed", 1, []byte("true"))
+		return d
+	}
+	f.catalog.updating <- struct{}{}
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	if err := f.Check(ctx, nil, engine.ScheduleCaller{}, unlessHas("order-2", "OrderPayed")); err != nil || ctx.Err() != nil {
+		t.Fatalf("the append has waited for the catalog: %v", err)
+	}
+	if f.store("order-1", "Noted"); !f.Passes(nil, unlessHas("order-2", "OrderPayed")) {
+		t.Error("a new type makes the next append wait")
 	}
 }
 

@@ -2,8 +2,10 @@ package typecheck
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -17,8 +19,8 @@ const suspectsMax = 64
 
 // answer is what a search has found. It does not change.
 type answer struct {
-	refusal     string    // "": no type is misspelt
-	pausedUntil time.Time // if the search did not finish; all other fields are then zero
+	refusal    string // "": no type is misspelt
+	isDeclared bool   // all types are, so no event matters
 
 	head, definedAt firn.Position
 	listed          int      // the number of types in the catalog
@@ -27,11 +29,25 @@ type answer struct {
 
 // search answers a question. It continues the earlier answer, which may be nil, if it can.
 func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*answer, error) {
+	s, before := search{question: q, engine: c.Engine}, c.Engine.Sight(time.Time{})
+	a := &answer{head: before.Head(), definedAt: before.DefinedAt()}
+	loadDefinitions := sync.OnceFunc(func() {
+		s.declared = c.Declared(q.overlaps)
+		s.renamed = s.declared.Upcasters.Types(q.overlaps)
+	})
+	if !earlier.continuesTo(a) {
+		loadDefinitions()
+		if a.isDeclared = !slices.ContainsFunc(q.types, s.isUndeclared); a.isDeclared {
+			return a, nil
+		}
+	}
 	sight, listed, err := c.catalog.update(ctx, &c.Options)
 	if err != nil {
 		return nil, err
 	}
-	a := &answer{head: sight.Head(), definedAt: sight.DefinedAt(), listed: len(listed)}
+	if a.listed = len(listed); sight.DefinedAt() == a.definedAt { // or the definitions must be loaded again next time
+		a.head = sight.Head()
+	}
 	if earlier.continuesTo(a) && !slices.ContainsFunc(q.types, func(typ string) bool { return resembling(typ, listed[earlier.listed:]) != nil }) {
 		a.suspects = earlier.suspects
 		if found, err := q.firstOf(ctx, sight, a.suspects, earlier.head); found == "" || err != nil {
@@ -39,8 +55,8 @@ func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*an
 		}
 		a.suspects = nil
 	}
-	s := search{question: q, engine: c.Engine, sight: sight, listed: listed, declared: c.Declared(q.overlaps)}
-	s.renamed = s.declared.Upcasters.Types(q.overlaps)
+	loadDefinitions()
+	s.sight, s.listed = sight, listed
 	for _, typ := range q.types {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -59,7 +75,7 @@ func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*an
 
 // continuesTo reports whether only new events can make a later answer differ.
 func (a *answer) continuesTo(later *answer) bool {
-	return a != nil && a.refusal == "" && a.pausedUntil.IsZero() && a.definedAt == later.definedAt
+	return a != nil && a.refusal == "" && !a.isDeclared && a.definedAt == later.definedAt
 }
 
 // resembling returns the types that may be meant by another.
@@ -83,16 +99,19 @@ type search struct {
 	renamed  []string // the types that upcasters name
 }
 
+// isUndeclared reports whether no definition names a type, and the append does not write it.
+func (s *search) isUndeclared(typ string) bool {
+	isWritten := slices.ContainsFunc(s.written, func(w writtenType) bool { return w.typ == typ })
+	return !isWritten && !s.declared.Declares([]string{s.category}, typ) && !slices.Contains(s.renamed, typ)
+}
+
 // evaluate returns why a type is misspelt. If it is not, an event of one of the suspects may change that.
 func (s *search) evaluate(ctx context.Context, typ string) (none namecheck.Verdict, suspects []string, _ error) {
-	t := namecheck.Type{Name: typ, Categories: []string{s.category}, Beside: s.types, Stored: slices.Clone(s.renamed)}
-	if s.declared.Declares(t.Categories, typ) || slices.Contains(s.renamed, typ) {
+	if !s.isUndeclared(typ) {
 		return none, nil, nil
 	}
+	t := namecheck.Type{Name: typ, Categories: []string{s.category}, Beside: s.types, Stored: slices.Clone(s.renamed)}
 	for _, w := range s.written {
-		if w.typ == typ {
-			return none, nil, nil
-		}
 		if s.category == "" || s.category == w.category {
 			t.Stored = append(t.Stored, w.typ)
 		}
@@ -155,4 +174,16 @@ func (s *scope) describe(typ string, verdict namecheck.Verdict) string {
 	}
 	why := verdict.After(fmt.Sprintf("the condition would never match: no event has the type %q", typ))
 	return fmt.Sprintf("%s (if the name is right, declare it: %s)", why, declare)
+}
+
+// unchecked returns the error for an append whose search has failed.
+func unchecked(cause error) error {
+	const remedy = "nothing was stored; try again, or give the types a schema, which needs no check"
+	switch {
+	case errors.Is(cause, context.DeadlineExceeded):
+		return firn.Errorf(firn.ErrTimeout, "the request timed out while the types of its condition were checked for misspellings; %s", remedy)
+	case errors.Is(cause, firn.ErrConflict): // which the caller would take for its condition's
+		return firn.Errorf(firn.ErrBusy, "events keep being removed while the types of a condition are checked for misspellings; %s", remedy)
+	}
+	return cause
 }
