@@ -123,7 +123,7 @@ func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
 }
 
 // ChangesOthers reports whether erasing a subject from a stored event replaces something that erasing
-// another of its subjects would replace too. That other one has a tag, or an item in the subject's list.
+// another of its subjects would replace too. That other one has a tag, or an item in a list.
 func (p *Personal) ChangesOthers(e *firn.Event, subject string) bool {
 	key, id, _ := strings.Cut(subject, ":")
 	ownsNoItem := key + ":\x00"
@@ -131,23 +131,37 @@ func (p *Personal) ChangesOthers(e *firn.Event, subject string) bool {
 	if len(changed) > 0 && p.OtherSubjects(e, subject) {
 		return true
 	}
-	for idPath, ids := range listedIDs(e, key) {
+	for idPath, listed := range listedIDs(e, key) {
 		list := path(idPath).list()
 		reachesList := func(part string) bool {
 			return part == "data" || path(part).startsWith(list) || list.startsWith(path(part))
 		}
-		if len(ids) > 1 && ids[id] && slices.ContainsFunc(changed, reachesList) {
+		if listed.hasOtherThan(id) && slices.ContainsFunc(changed, reachesList) {
 			return true
 		}
 	}
 	return false
 }
 
-// listedIDs returns the ids in an event's lists of people, by their path. For the key guest, these are
-// paths such as /guests/*/id and /beds/*/guest_id, but not /addresses/*/id.
-func listedIDs(e *firn.Event, key string) map[string]map[string]bool {
+// idList has the ids of a list's items.
+type idList struct {
+	ids       map[string]bool
+	ofPeople  bool // its path names the subject's key, as /guests/*/id and /beds/*/guest_id do for guest
+	mayBeName bool // its field is just the key, as in /beds/*/guest
+}
+
+// hasOtherThan takes any other list, such as /addresses/*/id, for one of people if it has the subject's id.
+func (l *idList) hasOtherThan(id string) bool {
+	if l.ids[id] {
+		return len(l.ids) > 1
+	}
+	return l.ofPeople && (len(l.ids) > 1 || !l.mayBeName)
+}
+
+// listedIDs returns the ids in an event's lists, by their path.
+func listedIDs(e *firn.Event, key string) map[string]*idList {
 	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
-	all, key := map[string]map[string]bool{}, plain(key)
+	all, key := map[string]*idList{}, plain(key)
 	for t := range textsOf(e) {
 		n := len(t.keys)
 		if t.part != "" || t.isKey || t.text == "" || n < 3 || !slices.Contains(t.keys[:n-1], "*") {
@@ -157,12 +171,12 @@ func listedIDs(e *firn.Event, key string) map[string]map[string]bool {
 		if owner == "*" {
 			owner = plain(t.keys[n-3])
 		}
-		if name == key || name == key+"id" || name == "id" && (owner == key || owner == key+"s") {
+		if name == key || name == key+"id" || name == "id" {
 			at := t.pathWith(func(int, string) bool { return false })
 			if all[at] == nil {
-				all[at] = map[string]bool{}
+				all[at] = &idList{ids: map[string]bool{}, ofPeople: name != "id" || owner == key || owner == key+"s", mayBeName: name == key}
 			}
-			all[at][t.text] = true
+			all[at].ids[t.text] = true
 		}
 	}
 	return all

@@ -79,7 +79,7 @@ func TestAnErasureSparesUntaggedPeopleInAList(t *testing.T) {
 	n := startErasingNode(t)
 	const rules = `{upcaster: q, personal: [{type: Booked, subject: guest, %s replace: {/guests/*/name: ""}}, {type: Moved, subject: guest, replace: {/homes/*/street: ""}}]}`
 	n.want(exitDone, "", "upcaster", "create", file(t, fmt.Sprintf(rules, "")))
-	n.prints(exitDone, `append a-1 --type Moved --tag guest:1 --data '{"homes":[{"id":1,"street":"Elm"},{"id":2,"street":"Oak"}]}'`)
+	n.prints(exitDone, `append a-1 --type Moved --tag guest:1 --data '{"homes":[{"id":7,"street":"Elm"},{"id":8,"street":"Oak"}]}'`)
 	n.prints(exitDone, `append a-2 --type Booked --tag guest:1 --data '{"guests":[{"id":1,"name":"Ada"}]}'`)
 	n.prints(exitDone, "erase --subject guest:1 --yes")
 	n.prints(exitDone, `append a-3 --type Booked --tag guest:5 --data '{"guests":[{"id":5,"name":"Eve"},{"id":6,"name":"Flo"}]}'`)
@@ -87,6 +87,21 @@ func TestAnErasureSparesUntaggedPeopleInAList(t *testing.T) {
 	n.want(exitDone, "", "apply", file(t, fmt.Sprintf(rules, "item: /guests/*/id,")), "--yes")
 	n.prints(exitDone, "erase --subject guest:5 --yes")
 	n.prints(exitDone, "read --all", "Flo", "!Eve", "!Ada", "!Oak")
+}
+
+func TestAnErasureKnowsOtherPeopleByTheirIDs(t *testing.T) {
+	t.Parallel()
+	n := startErasingNode(t)
+	n.want(exitDone, "", "upcaster", "create", file(t, `{upcaster: q, personal: [{type: Booked, subject: guest, replace: {/guests/*/name: ""}}, {type: Met, subject: guest, replace: {/people/*/name: ""}}]}`))
+	for id, event := range map[int]string{
+		10: `Booked --data '{"guests":[{"id":11,"name":"Eve"},{"id":12,"name":"Flo"}]}'`,
+		20: `Booked --data '{"guests":[{"id":21,"name":"Gus"}]}'`,
+		30: `Met --data '{"people":[{"id":30,"name":"Hal"},{"id":31,"name":"Ivy"}]}'`,
+	} {
+		n.prints(exitDone, fmt.Sprintf("append a-%d --tag guest:%[1]d --type %s", id, event))
+		n.prints(exitConflict, fmt.Sprintf("erase --subject guest:%d --yes", id), "Force the erasure")
+	}
+	n.prints(exitDone, "read --all", "Eve", "Flo", "Gus", "Ivy")
 }
 
 func TestAnErasureTellsTenantsFromServices(t *testing.T) {

@@ -137,7 +137,7 @@ func (x *Eraser) checkHarm(ctx context.Context, t *target, e *firn.Erasure, r *f
 			one, other, spans = tenancy.spannedCategories(t.reach.categories)
 		}
 		if spans {
-			reasons = append(reasons, fmt.Sprintf("the subject is in the streams of several tenants, such as %q and %q, where it may be different people; limit the erasure to one tenant's prefix", one, other))
+			reasons = append(reasons, fmt.Sprintf("the subject is in the streams of several tenants, such as %q and %q, where it may be different people; unless it is one person, limit the erasure to one tenant's prefix", one, other))
 		}
 	}
 	if t.balances != nil {
