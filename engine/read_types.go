@@ -16,20 +16,27 @@ type TypesCursor struct {
 	types int // that were listed of that layer
 }
 
+// LayerTypes is a part of that list.
+type LayerTypes struct {
+	Types     []string // as stored; the caller must not change them
+	IsPartial bool     // visible events have others too, which only the bucket could name
+	Next      TypesCursor
+}
+
 // TypesEnd returns the end of the list. It moves only when a layer is sealed, or gets a type that it lacked.
 func (s Sight) TypesEnd() TypesCursor {
 	return TypesCursor{s.state.Tail.Layer, len(s.state.Tail.Types)}
 }
 
-// NextTypes returns the types of one layer, from a cursor before [Sight.TypesEnd]. They include the stored
-// type of every visible event, and may include others. The caller must not change them.
-func (s Sight) NextTypes(ctx context.Context, from TypesCursor) (types []string, next TypesCursor, err error) {
+// NextTypes returns the types of one layer, from a cursor before [Sight.TypesEnd]. They may include some
+// that no visible event has.
+func (s Sight) NextTypes(ctx context.Context, from TypesCursor) (LayerTypes, error) {
 	if tail := s.state.Tail; from.layer == tail.Layer {
-		return tail.Types[from.types:], s.TypesEnd(), nil
+		return LayerTypes{Types: tail.Types[from.types:], Next: s.TypesEnd()}, nil
 	}
-	layer, next := &s.state.Sealed[from.layer], TypesCursor{layer: from.layer + 1}
+	layer, found := &s.state.Sealed[from.layer], LayerTypes{Next: TypesCursor{layer: from.layer + 1}}
 	var sum keys.Summary
-	err = s.withReader(func(l *lookup.Reader) (err error) {
+	err := s.withReader(func(l *lookup.Reader) (err error) {
 		if v := l.InMemory(layer.Number); v != nil {
 			sum.Types.List = v.Types
 		} else {
@@ -37,16 +44,17 @@ func (s Sight) NextTypes(ctx context.Context, from TypesCursor) (types []string,
 		}
 		return err
 	})
-	if err != nil || !sum.Types.More {
-		return sum.Types.List, next, err
+	if err != nil || !sum.Types.More || layer.Last <= s.state.ArchivedThrough() {
+		found.Types, found.IsPartial = sum.Types.List, sum.Types.More
+		return found, err
 	}
 	for count, err := range s.Count(ctx, CountQuery{From: layer.First, To: layer.Last, ByType: true}) {
 		if err != nil {
-			return nil, from, err
+			return LayerTypes{}, err
 		}
-		types = append(types, count.Type)
+		found.Types = append(found.Types, count.Type)
 	}
-	return types, next, nil
+	return found, nil
 }
 
 // LacksTypesAfter reports whether no event after a position has one of some stored types, in the wanted

@@ -21,8 +21,9 @@ type catalog struct {
 
 // listing is a state of the catalog. Later ones begin with its types.
 type listing struct {
-	types []string
-	end   engine.TypesCursor
+	types     []string
+	isPartial bool // the store may have others
+	end       engine.TypesCursor
 }
 
 func (c *catalog) init() {
@@ -31,28 +32,30 @@ func (c *catalog) init() {
 }
 
 // update returns the store as it is, and its types. After an error, the next call continues.
-func (c *catalog) update(ctx context.Context, o *Options) (sight engine.Sight, _ []string, _ error) {
+func (c *catalog) update(ctx context.Context, o *Options) (sight engine.Sight, _ listing, _ error) {
 	select {
 	case c.updating <- struct{}{}:
 		defer func() { <-c.updating }()
 	case <-ctx.Done():
-		return sight, nil, ctx.Err()
+		return sight, listing{}, ctx.Err()
 	}
 	sight = o.Engine.Sight(o.Now())
 	for {
 		listed := *c.latest.Load()
 		if listed.end == sight.TypesEnd() || ctx.Err() != nil {
-			return sight, listed.types, ctx.Err()
+			return sight, listed, ctx.Err()
 		}
-		types, next, err := sight.NextTypes(ctx, listed.end)
+		layer, err := sight.NextTypes(ctx, listed.end)
 		if err != nil {
-			return sight, nil, err
+			return sight, listed, err
 		}
-		for _, typ := range types {
+		for _, typ := range layer.Types {
 			if !c.known[typ] && !firn.IsSystem(typ) && len(c.known) < typesMax {
 				c.known[typ], listed.types = true, append(listed.types, typ)
 			}
 		}
-		c.latest.Store(&listing{listed.types, next})
+		listed.isPartial = listed.isPartial || layer.IsPartial || len(c.known) == typesMax
+		listed.end = layer.Next
+		c.latest.Store(&listed)
 	}
 }

@@ -6,7 +6,7 @@
 // Most conditions cost no read. The [catalog] has the types of the whole store, and an answer holds until
 // that gains a type or a definition changes. Only if some stream has a similar type is the store searched
 // for it in the condition's [scope], and from then on only its new events. An append waits for a search.
-// If its time runs out, the next search continues where that one has stopped.
+// If its time runs out, the next search continues with the layer at which that one has stopped.
 package typecheck
 
 import (
@@ -78,6 +78,9 @@ func (c *Checker) Passes(who *security.Account, writes []command.Write) bool {
 // misspelt type. who is nil for a caller in this process, who may read everything.
 func (c *Checker) Check(ctx context.Context, who *security.Account, schedules engine.ScheduleCaller, writes []command.Write) error {
 	if c.Passes(who, writes) {
+		return nil
+	}
+	if retried, _ := isRetry(ctx, c.Engine, writes); retried { // an error matters only before a refusal
 		return nil
 	}
 	for q := range questions(c.seed, who, writes) {

@@ -169,3 +169,59 @@ func BenchmarkPasses(b *testing.B) {
 		}
 	}
 }
+
+func TestTheCheckNeedsNoBucket(t *testing.T) {
+	const layerEvents = 512 // more than a layer's summary has types
+	bucket := new(enginetest.Bucket)
+	f := newFixture(t)
+	f.db = enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: layerEvents, Window: 1}, Bucket: bucket, ArchiveAll: true})
+	f.db.Apply(&command.Version{To: command.VersionNow})
+	f.store("order-1", "OrderPaid")
+	drafts := make([]firn.Draft, 400)
+	for i := range drafts {
+		drafts[i].Type = fmt.Sprint("T", i)
+	}
+	for i := range 6 {
+		if _, err := f.db.Append(t.Context(), firn.To("other-1", firn.Any, drafts...)); err != nil {
+			t.Fatal(err)
+		}
+		if i == 0 {
+			f.store("tile-1", "TileTiled")
+		}
+	}
+	f.store("tile-2", "TileTilted")
+	f.db.Restart()
+	f.Checker = New(Options{Engine: f.db.Engine(), Now: time.Now, CatchUp: f.CatchUp, Declared: f.Declared})
+	if f.Engine.SearchedThrough() < layerEvents {
+		t.Fatal("no layer is archived")
+	}
+	bucket.SetAway(true)
+	if err := errors.Join(f.check("order-2", "Closed"), f.check("other-2", "OrderPayed"), f.check("tile-3", "TileTilted")); err != nil {
+		t.Error(err)
+	}
+	if err := f.check("tile-3", "TileTilded"); !errors.Is(err, firn.ErrUnavailable) && !errors.Is(err, firn.ErrInvalid) {
+		t.Errorf("a misspelling of a recent type: %v", err)
+	}
+	bucket.SetAway(false)
+	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
+		t.Errorf("a misspelling of an archived type: %v", err)
+	}
+	if err := f.check("tile-3", "TileTiled"); err != nil {
+		t.Errorf("an archived type beside a similar one: %v", err)
+	}
+}
+
+func TestARetryWaitsForNoSearch(t *testing.T) {
+	f := newFixture(t)
+	stored := firn.To("order-2", firn.Any, firn.Draft{ID: firn.NewID(), Type: "Shipped"})
+	writes, err := command.EncodeWrites(t.Context(), []firn.Write{stored, firn.UnlessHas("order-2", "Closed")})
+	if err == nil {
+		_, err = f.db.Append(t.Context(), stored)
+	}
+	f.catalog.updating <- struct{}{}
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	defer cancel()
+	if err := errors.Join(err, f.Check(ctx, nil, engine.ScheduleCaller{}, writes)); err != nil {
+		t.Error(err)
+	}
+}

@@ -17,6 +17,8 @@ import (
 // suspectsMax limits the memory of an answer, for each type of its question.
 const suspectsMax = 64
 
+const archiveWaitMax = time.Second
+
 // answer is what a search has found. It does not change.
 type answer struct {
 	refusal    string // "": no type is misspelt
@@ -45,12 +47,12 @@ func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*an
 	if err != nil {
 		return nil, err
 	}
-	if a.listed = len(listed); sight.DefinedAt() == a.definedAt { // or the definitions must be loaded again next time
+	if a.listed = len(listed.types); sight.DefinedAt() == a.definedAt { // or the definitions must be loaded again next time
 		a.head = sight.Head()
 	}
-	if earlier.continuesTo(a) && !slices.ContainsFunc(q.types, func(typ string) bool { return resembling(typ, listed[earlier.listed:]) != nil }) {
+	if earlier.continuesTo(a) && !slices.ContainsFunc(q.types, func(typ string) bool { return resembling(typ, listed.types[earlier.listed:]) != nil }) {
 		a.suspects = earlier.suspects
-		if found, err := q.firstOf(ctx, sight, a.suspects, earlier.head); found == "" || err != nil {
+		if found, err := q.firstOf(ctx, sight, a.suspects, earlier.head, sight.Head()); found == "" || err != nil {
 			return a, err
 		}
 		a.suspects = nil
@@ -94,9 +96,11 @@ type search struct {
 	*question
 	engine   *engine.Engine
 	sight    engine.Sight
-	listed   []string
+	listed   listing
 	declared namecheck.Declared
 	renamed  []string // the types that upcasters name
+
+	hasSkipped bool // archived events
 }
 
 // isUndeclared reports whether no definition names a type, and the append does not write it.
@@ -116,18 +120,18 @@ func (s *search) evaluate(ctx context.Context, typ string) (none namecheck.Verdi
 			t.Stored = append(t.Stored, w.typ)
 		}
 	}
-	suspects = slices.DeleteFunc(resembling(typ, s.listed), func(other string) bool { return slices.Contains(s.types, other) })
+	suspects = slices.DeleteFunc(resembling(typ, s.listed.types), func(other string) bool { return slices.Contains(s.types, other) })
 	verdict := s.declared.Check(t)
 	if verdict == none && len(suspects) == 0 {
 		return none, nil, nil
 	}
-	mayExist := slices.Contains(s.listed, typ) || len(s.listed) == typesMax
+	mayExist := s.listed.isPartial || slices.Contains(s.listed.types, typ)
 	if mayExist {
-		if found, err := s.firstOf(ctx, s.sight, []string{typ}, 0); found != "" || err != nil {
+		if found, err := s.findAny(ctx, []string{typ}); found != "" || err != nil {
 			return none, nil, err
 		}
 	}
-	found, err := s.firstOf(ctx, s.sight, suspects, 0)
+	found, err := s.findAny(ctx, suspects)
 	if found != "" {
 		t.Stored = append(t.Stored, found)
 		verdict = s.declared.Check(t)
@@ -135,7 +139,7 @@ func (s *search) evaluate(ctx context.Context, typ string) (none namecheck.Verdi
 	if verdict == none || err != nil {
 		return none, suspects, err
 	}
-	if mayExist && s.sight.MayHide() {
+	if mayExist && (s.sight.MayHide() || s.hasSkipped) {
 		if hidden, err := s.hasHidden(ctx, typ); hidden || err != nil {
 			return none, nil, err
 		}
@@ -143,19 +147,37 @@ func (s *search) evaluate(ctx context.Context, typ string) (none namecheck.Verdi
 	return verdict, nil, nil
 }
 
-// firstOf returns the first of some types that a visible event after a position has, or "".
-func (s *scope) firstOf(ctx context.Context, sight engine.Sight, types []string, after firn.Position) (string, error) {
+// findAny returns one of some types that a visible event has, or "". It skips the archived events if the
+// bucket fails or is slow, because appends must not depend on that.
+func (s *search) findAny(ctx context.Context, types []string) (string, error) {
+	archived := min(s.engine.SearchedThrough(), s.sight.Head())
+	found, err := s.firstOf(ctx, s.sight, types, archived, s.sight.Head())
+	if found != "" || err != nil || archived == 0 {
+		return found, err
+	}
+	limited, cancel := context.WithTimeout(ctx, archiveWaitMax)
+	defer cancel()
+	found, err = s.firstOf(limited, s.sight, types, 0, archived)
+	if engine.FromArchive(err) || err != nil && limited.Err() != nil {
+		s.hasSkipped = true
+		return "", ctx.Err()
+	}
+	return found, err
+}
+
+// firstOf returns the first of some types that a visible event between two positions has, or "".
+func (s *scope) firstOf(ctx context.Context, sight engine.Sight, types []string, after, through firn.Position) (string, error) {
 	allowed, denied := s.prefixes()
 	if len(types) == 0 || len(allowed) == 0 {
 		return "", nil
 	}
-	for count, err := range sight.Count(ctx, engine.CountQuery{From: after + 1, To: sight.Head(), StreamPrefixes: allowed, ExceptPrefixes: denied, Types: types}) {
+	for count, err := range sight.Count(ctx, engine.CountQuery{From: after + 1, To: through, StreamPrefixes: allowed, ExceptPrefixes: denied, Types: types}) {
 		return count.Type, err
 	}
 	return "", nil
 }
 
-// hasHidden also sees deleted and expired events, which show as well as others that a type is spelt right.
+// hasHidden also sees skipped, deleted and expired events, which show as well as others that a type is spelt right.
 func (s *search) hasHidden(ctx context.Context, typ string) (bool, error) {
 	allowed, _ := s.prefixes()
 	for stored, err := range s.engine.RecordsWithHidden(ctx, firn.Query{All: true, StreamPrefixes: allowed, Types: []string{typ}}) {
