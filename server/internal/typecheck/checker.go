@@ -109,9 +109,18 @@ func (c *Checker) Check(ctx context.Context, who *security.Account, schedules en
 	return nil
 }
 
+// answerOf returns nil if an entry has no answer, or that has expired.
+func (c *Checker) answerOf(e *entry) *answer {
+	a := e.answer.Load()
+	if a != nil && !a.expires.IsZero() && c.Now().After(a.expires) {
+		return nil
+	}
+	return a
+}
+
 // passes reports whether an entry's answer accepts its question, and still holds.
 func (c *Checker) passes(e *entry, s *scope) bool {
-	a := e.answer.Load()
+	a := c.answerOf(e)
 	if a == nil || a.refusal != "" {
 		return false
 	}
@@ -148,7 +157,7 @@ func (c *Checker) refusal(ctx context.Context, q *question) (string, error) {
 	if c.passes(e, &q.scope) {
 		return "", nil
 	}
-	earlier := e.answer.Load()
+	earlier := c.answerOf(e)
 	if earlier != nil && earlier.head >= head {
 		return earlier.refusal, nil
 	}

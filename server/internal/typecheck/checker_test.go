@@ -191,7 +191,8 @@ func TestTheCheckNeedsNoBucket(t *testing.T) {
 	}
 	f.store("tile-2", "TileTilted")
 	f.db.Restart()
-	f.Checker = New(Options{Engine: f.db.Engine(), Now: time.Now, CatchUp: f.CatchUp, Declared: f.Declared})
+	now := time.Now()
+	f.Checker = New(Options{Engine: f.db.Engine(), Now: func() time.Time { return now }, CatchUp: f.CatchUp, Declared: f.Declared})
 	if f.Engine.SearchedThrough() < layerEvents {
 		t.Fatal("no layer is archived")
 	}
@@ -202,12 +203,30 @@ func TestTheCheckNeedsNoBucket(t *testing.T) {
 	if err := f.check("tile-3", "TileTilded"); !errors.Is(err, firn.ErrUnavailable) && !errors.Is(err, firn.ErrInvalid) {
 		t.Errorf("a misspelling of a recent type: %v", err)
 	}
+	if err := f.check("order-2", "OrderPayed"); err != nil {
+		t.Errorf("a condition whose similar type only the bucket shows: %v", err)
+	}
 	bucket.SetAway(false)
+	now = now.Add(time.Minute)
 	if err := f.check("order-2", "OrderPayed"); !errors.Is(err, firn.ErrInvalid) {
 		t.Errorf("a misspelling of an archived type: %v", err)
 	}
 	if err := f.check("tile-3", "TileTiled"); err != nil {
 		t.Errorf("an archived type beside a similar one: %v", err)
+	}
+
+	// The events since an answer may have been archived too.
+	if err := f.check("other-2", "OrderPayed"); err != nil {
+		t.Error(err)
+	}
+	for range 6 {
+		if _, err := f.db.Append(t.Context(), firn.To("other-1", firn.Any, drafts...)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	bucket.SetAway(true)
+	if err := f.check("other-2", "OrderPayed"); err != nil {
+		t.Errorf("after further layers were archived: %v", err)
 	}
 }
 

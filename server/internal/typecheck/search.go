@@ -17,12 +17,17 @@ import (
 // suspectsMax limits the memory of an answer, for each type of its question.
 const suspectsMax = 64
 
-const archiveWaitMax = time.Second
+const (
+	archiveWaitMax = time.Second
+	archiveRetry   = 10 * time.Second // how long an answer holds for which archived events were skipped
+)
 
 // answer is what a search has found. It does not change.
 type answer struct {
 	refusal    string // "": no type is misspelt
 	isDeclared bool   // all types are, so no event matters
+
+	expires time.Time // zero: never
 
 	head, definedAt firn.Position
 	listed          int      // the number of types in the catalog
@@ -50,12 +55,13 @@ func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*an
 	if a.listed = len(listed.types); sight.DefinedAt() == a.definedAt { // or the definitions must be loaded again next time
 		a.head = sight.Head()
 	}
-	if earlier.continuesTo(a) && !slices.ContainsFunc(q.types, func(typ string) bool { return resembling(typ, listed.types[earlier.listed:]) != nil }) {
-		a.suspects = earlier.suspects
+	hasNewSuspect := func(typ string) bool { return resembling(typ, listed.types[earlier.listed:]) != nil }
+	if earlier.continuesTo(a) && earlier.head >= c.Engine.SearchedThrough() && !slices.ContainsFunc(q.types, hasNewSuspect) {
+		a.suspects, a.expires = earlier.suspects, earlier.expires
 		if found, err := q.firstOf(ctx, sight, a.suspects, earlier.head, sight.Head()); found == "" || err != nil {
 			return a, err
 		}
-		a.suspects = nil
+		a.suspects, a.expires = nil, time.Time{}
 	}
 	loadDefinitions()
 	s.sight, s.listed = sight, listed
@@ -71,6 +77,9 @@ func (c *Checker) search(ctx context.Context, q *question, earlier *answer) (*an
 			a.refusal = q.describe(typ, verdict)
 			break
 		}
+	}
+	if s.hasSkipped {
+		a.expires = c.Now().Add(archiveRetry)
 	}
 	return a, nil
 }
