@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 )
 
 // Listed is a backup in a place. If its manifest cannot be read, Err says why,
@@ -24,7 +25,7 @@ func (p *Place) List() ([]Listed, error) {
 	}
 	var list []Listed
 	for _, name := range names {
-		if !isName(name) {
+		if !isName(name) || dirkind.IsIncidental(name) {
 			continue
 		}
 		m, err := p.manifest(name)

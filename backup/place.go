@@ -72,7 +72,7 @@ func Create(fs vfs.FS, dir string) (*Place, error) {
 		return nil, err
 	}
 	for _, name := range names {
-		if !slices.Contains([]string{placeFile + ".new", manifestsDir, filesDir, unfinishedDir, lockFile, dirkind.LostAndFound}, name) {
+		if !dirkind.IsIncidental(name) && !slices.Contains([]string{placeFile + ".new", manifestsDir, filesDir, unfinishedDir, lockFile}, name) {
 			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s contains %q and no backups; use a separate directory for backups", dir, name)
 		}
 	}

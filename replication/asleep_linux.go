@@ -1,17 +1,6 @@
 package replication
 
-import (
-	"time"
+import "golang.org/x/sys/unix"
 
-	"golang.org/x/sys/unix"
-)
-
-// asleep returns for how long the machine has slept since it was booted:
-// CLOCK_MONOTONIC stands still meanwhile, CLOCK_BOOTTIME does not (clock_gettime(2)).
-func asleep() time.Duration {
-	var awake, all unix.Timespec
-	if unix.ClockGettime(unix.CLOCK_MONOTONIC, &awake) != nil || unix.ClockGettime(unix.CLOCK_BOOTTIME, &all) != nil {
-		return 0
-	}
-	return time.Duration(all.Nano() - awake.Nano())
-}
+// See clock_gettime(2). The first is Go's monotonic clock.
+const clockAwake, clockWithSleep = unix.CLOCK_MONOTONIC, unix.CLOCK_BOOTTIME

@@ -1,9 +1,9 @@
-//go:build !linux
+//go:build !linux && !darwin
 
 package replication
 
 import "time"
 
-// asleep returns for how long the machine has slept while Go's monotonic clock stood
-// still. This is not known here.
+// asleep has nothing to add on Windows. There Go's monotonic clock is the interrupt time, which
+// includes sleep and hibernation.
 func asleep() time.Duration { return 0 }

@@ -52,6 +52,7 @@ func aheadOfMedians(offsets []time.Duration) (low, high time.Duration) {
 type clock struct {
 	now     func() time.Time     // set by Open, then only read
 	elapsed func() time.Duration // the same; see Options
+	trusted bool                 // the same: the wall clock is right by definition
 
 	doubt atomic.Int64 // the last result of clockDoubt
 	sure  atomic.Bool  // look.ahead rests on clocks that agreed, here or at another member
@@ -90,8 +91,8 @@ func (l *look) after(at time.Duration) time.Time {
 }
 
 // open initializes the clock without a comparison.
-func (c *clock) open(now func() time.Time, elapsed func() time.Duration) {
-	c.now, c.elapsed = now, elapsed
+func (c *clock) open(now func() time.Time, elapsed func() time.Duration, trusted bool) {
+	c.now, c.elapsed, c.trusted = now, elapsed, trusted
 	c.last = look{micros: now().UnixMicro(), at: elapsed()}
 	c.steady = c.last
 }
@@ -102,7 +103,9 @@ func (c *clock) look() look {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l := look{micros: c.now().UnixMicro(), at: c.elapsed()}
-	l.ahead = c.last.ahead + c.last.jump(l)
+	if !c.trusted {
+		l.ahead = c.last.ahead + c.last.jump(l)
+	}
 	if c.steady.jump(l).Abs() > leapMin {
 		c.steady = l
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/replication"
 )
 
 // The clock of a node that is alone jumps ahead, and back later or never. No event
@@ -54,6 +55,35 @@ func TestClockJumpsAlone(t *testing.T) {
 			t.Errorf("the clock is said to run steadily since %v", steady)
 		}
 	})
+}
+
+// A virtual machine is paused, and its clock is set afterwards. The cluster of firn up continues at once.
+func TestTrustedClockJumps(t *testing.T) {
+	for _, names := range [][]string{{"n1"}, {"n1", "n2", "n3"}} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, names...)
+			for _, s := range c.seats {
+				s.adjust = func(o *replication.Options) { o.TrustsClock = true }
+			}
+			leader := c.start().write("first")
+			for _, s := range c.seats {
+				s.ahead.Store(int64(8 * time.Hour))
+			}
+			if err := leader.propose("second", 10); err != nil {
+				t.Fatal(err)
+			}
+			node, machine := leader.now()
+			if times := machine.Times(); times[1]-times[0] < (8 * time.Hour).Microseconds() {
+				t.Errorf("the events have the times %v", times)
+			}
+			if trouble := node.Status().Trouble; trouble != "" {
+				t.Errorf("the status says %q", trouble)
+			}
+			if steady := time.Until(node.SteadySince()); steady < 7*time.Hour {
+				t.Errorf("a scavenge would not learn of the jump: the clock is steady since %v", steady)
+			}
+		})
+	}
 }
 
 // A clock that was ahead and is put right keeps nobody from appending: time in the

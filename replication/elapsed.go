@@ -10,7 +10,7 @@ import (
 //
 // Every append reads this clock, and asleep costs two system calls. So its result is
 // reused while the wall clock, which a sleep advances, has hardly moved.
-func elapsed() func() time.Duration {
+func elapsed(asleep func() time.Duration) func() time.Duration {
 	const reuse = 10 * time.Millisecond
 	begun, before := time.Now(), asleep()
 	var mu sync.Mutex

@@ -101,7 +101,7 @@ func Open(o Options) (*Node, error) {
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.opened = o.Elapsed()
 	n.outage.end()
-	n.clock.open(o.Now, o.Elapsed)
+	n.clock.open(o.Now, o.Elapsed, o.TrustsClock)
 	if err := errors.Join(n.replicas.load(o.Log), n.vet.load(n)); err != nil {
 		n.cancel()
 		return nil, fmt.Errorf("replication: %w", err)

@@ -98,6 +98,10 @@ type Options struct {
 	// Default: the machine's own measure.
 	Elapsed func() time.Duration
 
+	// TrustsClock accepts every jump of the wall clock at once. It is for a cluster on a developer's
+	// machine, whose clock is set after each pause of a virtual machine. All members must share that clock.
+	TrustsClock bool
+
 	// TestClock, unless it is nil, adds the time that it has skipped to that of proposals. Clocks are
 	// compared without it, so an advance is no jump. All members must share it.
 	TestClock *testclock.Clock
@@ -233,7 +237,7 @@ func (o *Options) setDefaults() error {
 		o.Now = time.Now
 	}
 	if o.Elapsed == nil {
-		o.Elapsed = elapsed()
+		o.Elapsed = elapsed(asleep)
 	}
 	if o.Purge == nil {
 		o.Purge = func(firn.Position) Purging { return Purging{Left: "this node cannot remove data from its files"} }

@@ -3,12 +3,12 @@ package server
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/server/internal/certs"
 	"github.com/firndb/firn/server/internal/issuers"
@@ -39,8 +39,8 @@ func Check(c Config) (_ Config, warnings []string, err error) {
 			return c, nil, err
 		}
 	}
-	entries, err := os.ReadDir(c.Dir)
-	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0
+	names, err := diskfs.Private.List(c.Dir)
+	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(slices.DeleteFunc(names, dirkind.IsIncidental)) == 0
 	if errors.Is(err, syscall.ENOTDIR) {
 		return c, nil, firn.Errorf(firn.ErrInvalid, "the data directory %s is a file; use a directory", c.Dir)
 	}

@@ -129,7 +129,7 @@ func (d *dataDir) refuseForeign() error {
 		return firn.Errorf(firn.ErrInvalid, "%s", kind.Advice(d.path))
 	}
 	for _, name := range names {
-		if !slices.Contains([]string{dirkind.LostAndFound, lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {
+		if !dirkind.IsIncidental(name) && !slices.Contains([]string{lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {
 			return firn.Errorf(firn.ErrInvalid, "the directory %s contains %q but no Firn data; use an empty directory", d.path, name)
 		}
 	}

@@ -158,7 +158,8 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Limits: replication.Limits{
 			SnapshotBytes: n.config.RaftLog.SnapshotBytes, TrailingBytes: n.config.RaftLog.TrailingBytes,
 		},
-		BeforeWrite: n.env.BeforeWrite, BeforeStore: n.env.BeforeStore, Now: n.env.Now, Elapsed: n.env.Elapsed, TestClock: n.env.TestClock,
+		BeforeWrite: n.env.BeforeWrite, BeforeStore: n.env.BeforeStore, Now: n.env.Now, Elapsed: n.env.Elapsed,
+		TrustsClock: n.env.TrustsClock, TestClock: n.env.TestClock,
 		Tasks:  n.tasks,
 		Logger: n.config.Logger, // replication adds the node's id itself
 	})

@@ -25,6 +25,9 @@ type Surroundings struct {
 	// the wall clock is noticed by it.
 	Elapsed func() time.Duration
 
+	// TrustsClock is set by firn up; see [replication.Options].
+	TrustsClock bool
+
 	// TestClock is the clock of firn up --test-clock, which all nodes share. It excludes Now and a bucket.
 	TestClock *testclock.Clock
 

@@ -58,3 +58,27 @@ jobs:
         env:
           STEP: ${{ matrix.step }}
           FIRN_LARGE_EVENTS: 3000000 # the default needs 30 GB, and a runner has 14
+
+  systems:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-15, macos-15-intel, windows-2025, windows-11-arm]
+    env:
+      CGO_ENABLED: 0
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.27.5
+          cache: false
+      - run: go build -o "$RUNNER_TEMP/firn.exe" ./cmd/firn # Windows needs the extension, and macOS ignores it
+      - run: go test -tags integration -v -timeout 30m -run '^TestLifecycle$' ./server/smoke -firn "$RUNNER_TEMP/firn.exe"
+      - run: go test -tags integration -v ./internal/shell

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -276,7 +277,7 @@ func (d *directory) namesAfter(folder, after string) ([]string, error) {
 			if name <= after && !holdsAfter {
 				continue
 			}
-			if validName(entry.Name()) && name != "lost+found/" { // only root may read that one
+			if validName(entry.Name()) && !dirkind.IsIncidental(entry.Name()) { // only root may read lost+found
 				names = append(names, name)
 			}
 		}

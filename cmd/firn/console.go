@@ -23,6 +23,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/connect/importer"
 	"github.com/firndb/firn/internal/logqueue"
+	"github.com/firndb/firn/internal/shell"
 )
 
 // addrDefault is where firn up puts its three nodes.
@@ -86,7 +87,7 @@ func newConsole() *console {
 	}
 	c.dial = c.dialCluster
 	if c.terminalErr {
-		c.openTerminal = func() (io.ReadCloser, error) { return os.Open("/dev/tty") }
+		c.openTerminal = func() (io.ReadCloser, error) { return os.Open(shell.Terminal) }
 	}
 	if c.terminalOut {
 		c.width, _, _ = term.GetSize(int(os.Stdout.Fd()))

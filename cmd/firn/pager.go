@@ -5,8 +5,9 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"runtime"
 	"strings"
+
+	"github.com/firndb/firn/internal/shell"
 )
 
 // page prints a long text. On a terminal it uses the user's pager, unless that fails.
@@ -22,12 +23,8 @@ func (c *console) page(text string) error {
 func (c *console) runPager(text string) error {
 	command := strings.TrimSpace(c.env("PAGER"))
 	pager := exec.Command("less", "-FX") // which ends at once if the text fits, and leaves it on the screen
-	switch {
-	case command != "" && runtime.GOOS == "windows":
-		pager = exec.Command("cmd", "/C", command)
-	case command != "":
-		// Like firn, the shell must outlive a Ctrl-C that is meant for the pager.
-		pager = exec.Command("/bin/sh", "-c", "trap : INT; "+command)
+	if command != "" {
+		pager = shell.Foreground(command)
 	}
 	pager.Stdin, pager.Stdout, pager.Stderr = strings.NewReader(text), c.out, c.err
 

@@ -65,7 +65,7 @@ func (s *session) startDeploying(o *upOptions, addr string) (stop func(), err er
 		d.terminal = &terminalAnswers{in: s.in}
 	}
 	if o.watch {
-		return d.startWatching(s.ctx)
+		return d.startWatching(s.ctx), nil
 	}
 	return func() {}, d.deploy(s.ctx)
 }

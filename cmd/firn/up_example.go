@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/shop"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -36,7 +37,7 @@ func claimExampleDir(dir string) (filled bool, err error) {
 		return false, err
 	}
 	for _, e := range entries {
-		if e.Name() != "lost+found" { // a new volume has it
+		if !dirkind.IsIncidental(e.Name()) {
 			return false, usage("%s holds other data (%s), and the example needs a directory of its own; choose another --dir, or --temp", dir, e.Name())
 		}
 	}

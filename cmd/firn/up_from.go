@@ -130,7 +130,7 @@ func (u *upFrom) copyOnce(s *session, dir string) error {
 	}
 	for _, e := range entries {
 		isEmptyNode := e.Name() == local.NodeID(0) && server.CheckRestore(node) == nil
-		if !isEmptyNode && e.Name() != dirkind.LostAndFound && e.Name() != local.NodeID(0)+dirkind.Restoring {
+		if !isEmptyNode && !dirkind.IsIncidental(e.Name()) && e.Name() != local.NodeID(0)+dirkind.Restoring {
 			return usage("%s holds other data (%s), and a copy needs a directory of its own; choose another --dir, or --temp", dir, e.Name())
 		}
 	}

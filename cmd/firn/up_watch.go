@@ -14,11 +14,8 @@ import (
 )
 
 // startWatching deploys the files once. It then deploys each save, until stop is called.
-func (d *upDeployer) startWatching(ctx context.Context) (stop func(), err error) {
-	extensions := append(slices.Clone(definitionExtensions), ".sql")
-	if d.watcher, err = dirwatch.New(d.options.apply, extensions, func(err error) { d.up.warn(err.Error()) }); err != nil {
-		return nil, fmt.Errorf("cannot watch %s: %w", d.options.apply, err)
-	}
+func (d *upDeployer) startWatching(ctx context.Context) (stop func()) {
+	d.watcher = dirwatch.New(d.options.apply, append(slices.Clone(definitionExtensions), ".sql"))
 	d.deployLatest(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -30,8 +27,7 @@ func (d *upDeployer) startWatching(ctx context.Context) (stop func(), err error)
 	return func() {
 		cancel()
 		running.Wait()
-		_ = d.watcher.Close() // the command is ending
-	}, nil
+	}
 }
 
 // deployLatest starts again whenever a save overtakes it. It prints an error instead of returning it.

@@ -5,15 +5,23 @@ package dirkind
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
-const (
-	// LostAndFound is in the root of an empty file system.
-	LostAndFound = "lost+found"
+// Restoring is the work directory of a restore, or the suffix of its name.
+const Restoring = ".restoring"
 
-	// Restoring is the work directory of a restore, or the suffix of its name.
-	Restoring = ".restoring"
-)
+// IsIncidental reports whether the system creates such an entry by itself: in the root of a new
+// volume, or in a directory that a file manager has shown. A directory with only these is empty.
+func IsIncidental(name string) bool {
+	switch name {
+	case "lost+found", // Linux
+		".DS_Store", ".fseventsd", ".Spotlight-V100", ".TemporaryItems", ".Trashes", // macOS
+		"desktop.ini", "Thumbs.db", "$RECYCLE.BIN", "System Volume Information": // Windows
+		return true
+	}
+	return strings.HasPrefix(name, "._") // macOS keeps a file's attributes there on other systems' volumes
+}
 
 // Kind is what a directory holds.
 type Kind uint8

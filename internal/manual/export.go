@@ -6,9 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 )
 
 // AssistantIndex is the file of an export from which a coding assistant starts. Its format is that
@@ -23,7 +25,7 @@ func (m *Manual) Export(dir string, language Language) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return firn.Errorf(firn.ErrInvalid, "cannot export to %s: %v; name a new directory", dir, errors.Unwrap(err))
 	}
-	if len(present) > 0 {
+	if slices.ContainsFunc(present, func(e fs.DirEntry) bool { return !dirkind.IsIncidental(e.Name()) }) {
 		return firn.Errorf(firn.ErrInvalid, "%s is not empty; remove it if it is an earlier export, or name a new directory", dir)
 	}
 	err = fs.WalkDir(m.files, ".", func(file string, entry fs.DirEntry, err error) error {

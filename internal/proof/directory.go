@@ -11,6 +11,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/shell"
 )
@@ -76,7 +77,7 @@ func (d Directory) makeEmpty() error {
 		return err
 	}
 	for _, name := range names {
-		if name != "lost+found" { // the root of a file system has it
+		if !dirkind.IsIncidental(name) {
 			return firn.Errorf(firn.ErrAlreadyExists, "the directory %s is not empty: it contains %s; use a new or empty directory", d.Path, name)
 		}
 	}

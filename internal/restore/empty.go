@@ -34,5 +34,5 @@ func isEmptyBucket(ctx context.Context, b bucket.Bucket) bool {
 
 // isContent is false for what a new volume may have.
 func isContent(name string) bool {
-	return !strings.HasPrefix(name, ".") && !strings.HasPrefix(name, dirkind.LostAndFound)
+	return !strings.HasPrefix(name, ".") && !dirkind.IsIncidental(name)
 }

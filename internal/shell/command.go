@@ -1,4 +1,4 @@
-// Package shell writes commands of firn that a user can copy into a shell.
+// Package shell runs users' commands in the system's shell, and writes commands of firn that they can copy into one.
 package shell
 
 import "strings"

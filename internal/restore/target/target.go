@@ -116,7 +116,7 @@ func realPath(name string) (string, error) {
 }
 
 func (t *Target) checkEmpty() error {
-	allowed := []string{dirkind.LostAndFound, dirkind.Restoring, lockFile}
+	allowed := []string{dirkind.Restoring, lockFile}
 	if t.isHalfMoved() {
 		allowed = append(allowed, Engine)
 	}
@@ -133,7 +133,7 @@ func (t *Target) checkEmpty() error {
 // isHalfMoved reports whether a restore was interrupted between moving Engine and Marker.
 func (t *Target) isHalfMoved() bool {
 	names, err := diskfs.Private.List(t.workDir())
-	return t.exists() && err == nil && slices.Equal(names, []string{Marker})
+	return t.exists() && err == nil && slices.Equal(slices.DeleteFunc(names, dirkind.IsIncidental), []string{Marker})
 }
 
 func (t *Target) checkWorkDir() error {
@@ -165,7 +165,7 @@ func otherEntry(dir string, allowed ...string) (string, error) {
 		return "", nil
 	}
 	for _, e := range entries {
-		if !slices.Contains(allowed, e.Name()) {
+		if !slices.Contains(allowed, e.Name()) && !dirkind.IsIncidental(e.Name()) {
 			return e.Name(), nil
 		}
 	}

@@ -23,12 +23,7 @@ func start(t *testing.T, root string) (_ *Watcher, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	shell(t, dir, "mkdir -p p/d other; echo 0 >p/d/a.yaml; echo 0 >other/b.txt")
-	w, err := New(filepath.Join(dir, root), []string{".yaml", ".sql"}, func(err error) { t.Error(err) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = w.Close() })
-	return w, dir
+	return New(filepath.Join(dir, root), []string{".yaml", ".sql"}), dir
 }
 
 func TestEachStepIsNoticed(t *testing.T) {
@@ -55,9 +50,10 @@ func TestEachStepIsNoticed(t *testing.T) {
 				if err := w.Settle(ctx); err != nil || w.Changed() {
 					t.Fatalf("not settled before %s: %v", step, err)
 				}
+				waited := make(chan error, 1)
+				go func() { waited <- w.Wait(ctx) }()
 				shell(t, dir, step)
-				// Without the scan with which Wait begins, only an event can end it.
-				if err := w.waitForEvents(ctx); err != nil {
+				if err := <-waited; err != nil {
 					t.Fatalf("%s: %v", step, err)
 				}
 			}

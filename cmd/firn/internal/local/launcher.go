@@ -27,7 +27,7 @@ type InProcess struct {
 }
 
 func (p InProcess) Start(c server.Config) (Node, error) {
-	n, err := server.StartIn(c, server.Surroundings{TestClock: p.TestClock})
+	n, err := server.StartIn(c, server.Surroundings{TrustsClock: true, TestClock: p.TestClock})
 	if err != nil {
 		return nil, err // not n: a nil *server.Node is no nil node
 	}
