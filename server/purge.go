@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/wire"
@@ -210,7 +211,7 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 func (n *Node) awaitCopies(ctx context.Context, r *replica) error {
 	list := func() []string {
 		names, _ := n.dir.fs.List(n.dir.sub(outboxDir)) // there may be none
-		return names
+		return slices.DeleteFunc(names, dirkind.IsIncidental)
 	}
 	old := list()
 	if yield := n.yieldScrub.Load(); yield != nil {

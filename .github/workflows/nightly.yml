@@ -80,5 +80,5 @@ jobs:
           go-version: 1.27.5
           cache: false
       - run: go build -o "$RUNNER_TEMP/firn.exe" ./cmd/firn # Windows needs the extension, and macOS ignores it
-      - run: go test -tags integration -v -timeout 30m -run '^TestLifecycle$' ./server/smoke -firn "$RUNNER_TEMP/firn.exe"
-      - run: go test -tags integration -v ./internal/shell
+      - run: go test -tags integration -v -timeout 30m ./internal/testing/lifecycle -firn "$RUNNER_TEMP/firn.exe"
+      - run: go test -tags integration -v ./internal/subshell

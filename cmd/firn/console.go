@@ -23,7 +23,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/connect/importer"
 	"github.com/firndb/firn/internal/logqueue"
-	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/subshell"
 )
 
 // addrDefault is where firn up puts its three nodes.
@@ -87,7 +87,7 @@ func newConsole() *console {
 	}
 	c.dial = c.dialCluster
 	if c.terminalErr {
-		c.openTerminal = func() (io.ReadCloser, error) { return os.Open(shell.Terminal) }
+		c.openTerminal = func() (io.ReadCloser, error) { return os.Open(subshell.Terminal) }
 	}
 	if c.terminalOut {
 		c.width, _, _ = term.GetSize(int(os.Stdout.Fd()))

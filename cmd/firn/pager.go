@@ -7,7 +7,7 @@ import (
 	"os/signal"
 	"strings"
 
-	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/subshell"
 )
 
 // page prints a long text. On a terminal it uses the user's pager, unless that fails.
@@ -24,7 +24,7 @@ func (c *console) runPager(text string) error {
 	command := strings.TrimSpace(c.env("PAGER"))
 	pager := exec.Command("less", "-FX") // which ends at once if the text fits, and leaves it on the screen
 	if command != "" {
-		pager = shell.Foreground(command)
+		pager = subshell.Foreground(command)
 	}
 	pager.Stdin, pager.Stdout, pager.Stderr = strings.NewReader(text), c.out, c.err
 

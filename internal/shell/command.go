@@ -1,4 +1,4 @@
-// Package shell runs users' commands in the system's shell, and writes commands of firn that they can copy into one.
+// Package shell writes commands of firn that a user can copy into a shell.
 package shell
 
 import "strings"

@@ -1,11 +1,10 @@
-// Package smoke has the quick tier's one test of a whole cluster, and the test that also runs on macOS and Windows.
+// Package smoke has the quick tier's one test of a whole cluster.
 package smoke
 
 import (
 	"bufio"
 	"context"
 	"errors"
-	"flag"
 	"os"
 	"os/exec"
 	"slices"
@@ -16,8 +15,6 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
-
-var givenBinary = flag.String("firn", "", "the command to test, instead of one that is built from these sources")
 
 func TestMain(m *testing.M) { servertest.Main(m) }
 
@@ -126,14 +123,8 @@ const hangTimeout = 3 * time.Minute
 func (c cli) command(args ...string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(c.t.Context(), hangTimeout)
 	c.t.Cleanup(cancel)
-	if c.addresses != "" {
-		args = append(args, "--addr", c.addresses, "--timeout", hangTimeout.String())
-	}
-	binary := *givenBinary
-	if binary == "" {
-		binary = servertest.Binary(c.t)
-	}
-	cmd := exec.CommandContext(ctx, binary, args...)
+	flags := []string{"--addr", c.addresses, "--timeout", hangTimeout.String()}
+	cmd := exec.CommandContext(ctx, servertest.Binary(c.t), slices.Concat(args, flags)...)
 	cmd.Stderr = c.t.Output()
 	return cmd
 }

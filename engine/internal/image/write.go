@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/encoding/codec"
 )
 
@@ -56,8 +57,8 @@ func listFiles(fs vfs.FS, dir string) ([]fileInfo, error) {
 	slices.Sort(names)
 	var files []fileInfo
 	for _, name := range names {
-		if name == LockFile {
-			continue // created by a process that has opened the checkpoint
+		if name == LockFile || dirkind.IsIncidental(name) {
+			continue // created by a process that has opened the checkpoint, or has shown it
 		}
 		stat, err := fs.Stat(fs.PathJoin(dir, name))
 		if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/subshell"
 )
 
 // Exec runs a command for each event. Its standard input is the event as JSON
@@ -48,7 +48,7 @@ const (
 // Handle runs the command. When ctx ends, which is when the delivery's lease
 // does, the command is killed with all processes of its group.
 func (x *Exec) Handle(ctx context.Context, d firn.Delivery) error {
-	cmd := shell.Background(ctx, x.Command)
+	cmd := subshell.Background(ctx, x.Command)
 	cmd.Env = slices.Concat(os.Environ(), x.Env, environment(x.Group, &d))
 	var event jsonline.Object
 	jsonapi.AddEvent(&event, &d.Event)

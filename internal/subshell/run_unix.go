@@ -1,6 +1,6 @@
 //go:build unix
 
-package shell
+package subshell
 
 import (
 	"context"

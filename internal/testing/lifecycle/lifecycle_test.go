@@ -1,13 +1,11 @@
 //go:build integration
 
-package smoke
+// Package lifecycle has the test that also runs on macOS and Windows.
+package lifecycle
 
 import (
-	"encoding/json"
-	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -40,6 +38,7 @@ func TestLifecycle(t *testing.T) {
 	}
 
 	t.Log("erase and purge")
+	browsedDir(t, store, filepath.Join("n1", "outbox")) // a purge waits until it has no older copies
 	cluster.run("erase", "--stream", "person-1", "--purge", "--yes")
 	cluster.run("verify")
 
@@ -55,67 +54,12 @@ func TestLifecycle(t *testing.T) {
 
 	t.Log("restore into a directory that exists, and serve a copy from a new one")
 	cli{t: t}.run("restore", backups, "--to", browsedDir(t, restored, "n1"))
+	browse(t, restored)
 	for _, args := range [][]string{{"--nodes", "1", "--dir", restored}, {"--from", backups, "--dir", filepath.Join(root, "copy")}} {
 		cluster = up(t, args...)
 		cluster.expectNotes(notes)
 		cluster.run("append", "notes-1", "--type", "Noted", "--expect", "1499")
 		cluster.stop()
-	}
-}
-
-// devCluster is a process of firn up.
-type devCluster struct {
-	cli
-	cmd   *exec.Cmd
-	stdin io.Closer
-}
-
-func up(t *testing.T, args ...string) *devCluster {
-	t.Helper()
-	c := &devCluster{cli: cli{t: t}}
-	c.cmd = c.command(append([]string{"up", "--port", "0", "--stop-on-stdin-close", "-o", "json"}, args...)...)
-	var err error
-	if c.stdin, err = c.cmd.StdinPipe(); err != nil {
-		t.Fatal(err)
-	}
-	stdout, err := c.cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.cmd.Wait() }) // the test's context has killed it
-	var node struct{ Address string }
-	if err := json.NewDecoder(stdout).Decode(&node); err != nil {
-		t.Fatalf("firn up %q has printed no address: %v", args, err)
-	}
-	c.addresses = node.Address
-	return c
-}
-
-func (c *devCluster) stop() {
-	c.t.Helper()
-	if err := c.stdin.Close(); err != nil {
-		c.t.Fatal(err)
-	}
-	if err := c.cmd.Wait(); err != nil {
-		c.t.Fatalf("firn up has not stopped cleanly: %v", err)
-	}
-}
-
-func (c *devCluster) kill() {
-	c.t.Helper()
-	if err := c.cmd.Process.Kill(); err != nil {
-		c.t.Fatal(err)
-	}
-	_ = c.cmd.Wait() // it reports the kill
-}
-
-func (c *devCluster) expectNotes(want string) {
-	c.t.Helper()
-	if got := c.run("read", "notes-1"); got != want {
-		c.t.Fatalf("notes-1 has changed: it has %d events, and had %d", strings.Count(got, "\n"), strings.Count(want, "\n"))
 	}
 }
 

@@ -1,6 +1,6 @@
 //go:build integration
 
-package shell_test
+package subshell_test
 
 import (
 	"bufio"
@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/subshell"
 )
 
 const childVariable = "SHELL_TEST_CHILD"
@@ -39,7 +39,7 @@ func childLine(t *testing.T, pause string) string {
 }
 
 func TestQuotesReachTheShell(t *testing.T) {
-	if out, err := shell.Foreground(childLine(t, "0s")).CombinedOutput(); err != nil || string(out) != "two words|three\n" {
+	if out, err := subshell.Foreground(childLine(t, "0s")).CombinedOutput(); err != nil || string(out) != "two words|three\n" {
 		t.Errorf("got %q, %v", out, err)
 	}
 }
@@ -47,7 +47,7 @@ func TestQuotesReachTheShell(t *testing.T) {
 func TestBackgroundEndsWithItsChildren(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	cmd := shell.Background(ctx, childLine(t, "10m"))
+	cmd := subshell.Background(ctx, childLine(t, "10m"))
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
