@@ -57,7 +57,7 @@ func (p *Process) stop(signal os.Signal) error {
 	if p.stopping.Swap(true) {
 		return nil
 	}
-	if p.cmd.Process.Signal(signal) != nil {
+	if p.cmd.Process.Signal(signal) != nil { // Windows has no signals, and a node loses nothing if it is killed
 		signal = os.Kill
 		_ = p.cmd.Process.Kill() // fails only if the process has exited, which ends the scope
 	}
