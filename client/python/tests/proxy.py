@@ -2,6 +2,7 @@
 
 import json
 import socket
+import ssl
 import threading
 from collections.abc import Callable
 from contextlib import closing, suppress
@@ -9,6 +10,7 @@ from dataclasses import dataclass
 from email.message import Message
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from select import select
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
@@ -46,6 +48,14 @@ class Exchange:
     def forward(self) -> None:
         self.reply(*self.fetch())
 
+    def tunnel(self) -> None:
+        """Answers CONNECT with a tunnel to the node, whichever host was asked for."""
+        node, near = urlsplit(self.target), self.handler.connection
+        with socket.create_connection((node.hostname, node.port or 0)) as far:
+            self.write(b"HTTP/1.1 200 Connection established\r\n\r\n")
+            while data := (source := select([near, far], [], [])[0][0]).recv(1 << 16):
+                (far if source is near else near).sendall(data)
+
     def reply(self, status: int, body: bytes, headers: dict[str, str] | None = None) -> None:
         fields = "".join(f"{name}: {value}\r\n" for name, value in (headers or {}).items())
         self.write(f"HTTP/1.1 {status} X\r\n{fields}Content-Length: {len(body)}\r\n\r\n".encode() + body)
@@ -58,7 +68,12 @@ class Exchange:
 class Proxy(ThreadingHTTPServer):
     request_queue_size = 256
 
-    def __init__(self, target: str, serve: Callable[[Exchange], object] = Exchange.forward) -> None:
+    def __init__(
+        self,
+        target: str,
+        serve: Callable[[Exchange], object] = Exchange.forward,
+        tls: ssl.SSLContext | None = None,
+    ) -> None:
         self.exchanges: list[Exchange] = []
         self.sockets: list[socket.socket] = []
         exchanges, sockets = self.exchanges, self.sockets
@@ -79,9 +94,11 @@ class Proxy(ThreadingHTTPServer):
                 self.close_connection = True
                 serve(exchange)
 
-            do_GET = do_POST
+            do_GET = do_CONNECT = do_POST
 
         super().__init__(("127.0.0.1", 0), Handler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 

@@ -10,7 +10,6 @@ from uuid import UUID, uuid4
 import httpx
 import pytest
 from bridged import Bridged
-from mocks import use_transport
 
 import firn
 from firn import Firn, NewEvent
@@ -39,9 +38,11 @@ class Network:
     histories: list[str] = field(default_factory=list)  # and its history
 
     def client(self, *hosts: str, timeout: float = 30, cluster_id: str | UUID | None = None) -> Firn:
-        db = Firn([f"http://{host}" for host in hosts], timeout=timeout, cluster_id=cluster_id)
-        use_transport(db, httpx.MockTransport(self.answer))
-        return db
+        urls, http = (
+            [f"http://{host}" for host in hosts],
+            httpx.Client(transport=httpx.MockTransport(self.answer)),
+        )
+        return Firn(urls, timeout=timeout, cluster_id=cluster_id, http_client=http)
 
     def answer(self, request: httpx.Request) -> httpx.Response:
         node, named = self.nodes.get(request.url.host), request.url.params.get("cluster-id")

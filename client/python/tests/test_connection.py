@@ -19,7 +19,6 @@ from mocks import mocked
 
 import firn
 from firn import Firn, NewEvent
-from firn._address import Address
 from firn.testing import binary
 
 EVENT = NewEvent("a-1", "A")
@@ -204,35 +203,6 @@ def test_a_final_error_is_not_retried() -> None:
     for _ in range(2):
         with pytest.raises(firn.TimedOutError, match="narrow it"):
             next(db.watch("SELECT 1"))
-
-
-def test_only_loopback_bypasses_a_proxy(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("no_proxy", "")
-    monkeypatch.setenv("http_proxy", f"http://{free_addresses(1)[0]}")
-    for address in (url, url.replace("127.0.0.1", "localhost")):
-        with Firn(address) as db:
-            assert not db.append(EVENT).repeated
-
-
-@pytest.mark.parametrize(
-    ("host", "proxied"),
-    {
-        "127.0.0.2": False,
-        "[::1]": False,
-        "firn.test": True,
-        "192.0.2.1": True,
-        "192.0.2.2": False,
-        "inner.test": False,
-        "a.inner.test": False,
-        "winner.test": True,
-        "below.test": True,
-        "a.below.test": False,
-    }.items(),
-)
-def test_which_hosts_may_use_a_proxy(host: str, proxied: bool) -> None:
-    proxies = {"http": "http://proxy.test", "no": "inner.test, .below.test,192.0.2.2"}
-    assert Address(f"http://{host}", proxies).needs_httpx == proxied  # this sends nothing
-    assert not Address(f"https://{host}", proxies).needs_httpx
 
 
 def test_with_token_shares_the_connections_and_the_members() -> None:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from clients import MODES, client, connections_of
+from clients import ALL_MODES, MODES, client, connections_of
 from cluster import until
 from proxy import Exchange, Proxy
 
@@ -89,7 +89,7 @@ def lines_by_index(exchange: Exchange) -> list[bytes]:
     return sorted(exchange.fetch()[1].splitlines(keepends=True), key=lambda line: json.loads(line)["index"])
 
 
-@pytest.mark.parametrize("mode", MODES)
+@pytest.mark.parametrize("mode", ALL_MODES)
 def test_a_slow_line_holds_up_nobody(url: str, mode: str, name: str) -> None:
     others_returned = threading.Event()
 
@@ -109,7 +109,7 @@ def test_a_slow_line_holds_up_nobody(url: str, mode: str, name: str) -> None:
     assert len(crowd.proxy.to("/appends")) == 1 and len(crowd.proxy.to("/append")) == 2
 
 
-@pytest.mark.parametrize("mode", MODES[:2])
+@pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize(
     "rest", [b"", b'{"index":2,"res', b'{"index":-1,"result":{}}\n[]\n{"index":2,"problem":{}}\n']
 )
@@ -122,7 +122,7 @@ def test_only_lost_lines_are_repeated(url: str, mode: str, name: str, rest: byte
         assert len(list(crowd.db.read(category=name))) == COUNT
 
 
-@pytest.mark.parametrize("mode", MODES[:2])
+@pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("status", [404, 413, 501])
 def test_without_the_route_each_goes_alone(
     url: str, mode: str, name: str, status: int, monkeypatch: pytest.MonkeyPatch
@@ -201,7 +201,7 @@ def test_a_cancelled_caller_takes_no_other_along(url: str, name: str, when: str)
         assert (f"{name}-x".encode() in crowd.proxy.to("/appends")[0].body) == (when == "sent")
 
 
-@pytest.mark.parametrize("mode", MODES[:2])
+@pytest.mark.parametrize("mode", MODES)
 def test_each_caller_keeps_its_time_limit(
     url: str, mode: str, name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

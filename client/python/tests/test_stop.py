@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from bridged import Bridged
+from clients import ALL_MODES, client
 
 import firn
 from firn._http import Request
@@ -26,6 +26,12 @@ def only_stop_ends_a_wait(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 pytestmark = pytest.mark.usefixtures("only_stop_ends_a_wait")
+
+
+@pytest.fixture(params=ALL_MODES)
+def either(request: pytest.FixtureRequest, url: str) -> Iterator[Any]:
+    with closing(client(request.param, [url])) as db:
+        yield db
 
 
 def rest_after_stop(items: Iterator[Any], stop: threading.Event) -> list[Any]:
@@ -54,12 +60,12 @@ def test_no_checkpoint_covers_what_was_not_yielded(either: Any, name: str) -> No
     assert list(either.follow(name, stop=stop)) == []
 
 
-@pytest.mark.parametrize("client", [firn.Firn, Bridged])
-def test_silent_node(client: Any) -> None:
+@pytest.mark.parametrize("mode", ALL_MODES)
+def test_silent_node(mode: str) -> None:
     stop = threading.Event()
     with (
         socket.create_server(("127.0.0.1", 0)) as silent,
-        closing(client([f"http://127.0.0.1:{silent.getsockname()[1]}"])) as db,
+        closing(client(mode, [f"http://127.0.0.1:{silent.getsockname()[1]}"])) as db,
     ):
         assert rest_after_stop(db.follow(stop=stop), stop) == []
 

@@ -14,7 +14,6 @@ import httpx
 import pytest
 from bridged import Bridged
 from cluster import until
-from mocks import use_transport
 from test_fork import in_children
 
 import firn
@@ -61,11 +60,11 @@ def connect(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> 
     def connect(node: Any, token: Any, timeout: float = 30, url: str = "http://given") -> Any:
         transport = httpx.MockTransport(node)
         if request.param == "sync":
-            db = Firn(url, token=token, timeout=timeout)
-            use_transport(db, transport)
+            db = Firn(url, token=token, timeout=timeout, http_client=httpx.Client(transport=transport))
             return clients.enter_context(db)
-        bridged = Bridged([url], token=token, timeout=timeout)
-        use_transport(bridged.db, transport)
+        bridged = Bridged(
+            [url], token=token, timeout=timeout, http_client=httpx.AsyncClient(transport=transport)
+        )
         return clients.enter_context(closing(bridged))
 
     with ExitStack() as clients:
@@ -262,8 +261,7 @@ def test_an_async_function_needs_the_async_client() -> None:
         return "secret"
 
     async def main() -> None:
-        async with AsyncFirn("http://given") as db:
-            use_transport(db, transport)
+        async with AsyncFirn("http://given", http_client=httpx.AsyncClient(transport=transport)) as db:
             assert await db.with_token(token).head() == 7
             assert await db.with_token(lambda: token()).head() == 7
 

@@ -2,24 +2,25 @@
 
 import asyncio
 import socket
+import ssl
 import threading
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
-from functools import wraps
 from typing import Any
 from urllib.parse import urlsplit
 
-import httpx
 import pytest
-from clients import MODES, client
+from clients import ALL_MODES, MODES, client
 from cluster import until
 from proxy import Exchange, Proxy
 
 import firn
 from firn import NewEvent
 from firn._address import Address
-from firn._http import Request
+from firn._async_socket import AsyncSocket
+from firn._http import Request, TransportError
 from firn._wire import ResponseReader, encode_request
 
 BODY = b'{"position":7}'
@@ -35,10 +36,10 @@ RESPONSES = {
 }
 
 each_mode = pytest.mark.parametrize("mode", MODES)
-each_direct_mode = pytest.mark.parametrize("mode", ["sync", "asyncio"])
+with_httpx_too = pytest.mark.parametrize("mode", ALL_MODES)
 
 
-@each_direct_mode
+@each_mode
 @pytest.mark.parametrize("form", RESPONSES)
 def test_forms_of_responses(url: str, mode: str, form: str) -> None:
     def serve(exchange: Exchange) -> None:
@@ -62,7 +63,7 @@ def test_a_response_may_be_split_or_cut_anywhere(data: bytes) -> None:
             assert reader.result(stream=False) is None
         split.feed(data[cut:])
         assert (response := split.result(stream=False)) and response.content == BODY and split.reusable
-        with pytest.raises(httpx.RemoteProtocolError):
+        with pytest.raises(TransportError):
             broken.feed(b"")
 
 
@@ -74,7 +75,7 @@ def test_a_line_break_reaches_no_header() -> None:
         encode_request(request, Address("http://a", {}))
 
 
-@each_direct_mode
+@with_httpx_too
 def test_large_bodies_and_odd_names(url: str, name: str, mode: str) -> None:
     stream, data = f"{name}-ü &+%/?#=", {"text": "é" * 200_000}
     with closing(client(mode, [url])) as db:
@@ -150,7 +151,7 @@ def test_an_ip_address_that_failed_comes_last() -> None:
     assert [peer[0] for _, peer, _ in address.candidates(resolved, 2)] == ["b", "c", "a"]
 
 
-@each_direct_mode
+@each_mode
 def test_a_silent_node_times_out(url: str, mode: str) -> None:
     def serve(exchange: Exchange) -> None:
         exchange.handler.close_connection = False
@@ -160,17 +161,7 @@ def test_a_silent_node_times_out(url: str, mode: str) -> None:
             db.head()
 
 
-@each_direct_mode
-def test_the_environments_proxy_is_used(url: str, mode: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    with Proxy(url) as proxy:
-        monkeypatch.setenv("no_proxy", "")
-        monkeypatch.setenv("http_proxy", proxy.url)
-        with closing(client(mode, ["http://firn.test"])) as db:
-            db.head()
-    assert proxy.exchanges[-1].url.startswith("http://firn.test/v1/head")
-
-
-@each_direct_mode
+@with_httpx_too
 @pytest.mark.parametrize("user", ["", "ann:secret@"])
 def test_a_url_may_have_a_path_and_a_password(url: str, mode: str, user: str) -> None:
     with Proxy(url, lambda exchange: exchange.reply(200, BODY)) as proxy:
@@ -179,25 +170,120 @@ def test_a_url_may_have_a_path_and_a_password(url: str, mode: str, user: str) ->
             assert db.head() == 7
     (exchange,) = proxy.to("/firn/v1/head")
     assert exchange.headers["Authorization"] == ("Basic YW5uOnNlY3JldA==" if user else None)
+    assert exchange.headers["User-Agent"] == "firn-python"
 
 
-def test_only_a_hook_brings_httpx_in(db: firn.Firn, monkeypatch: pytest.MonkeyPatch) -> None:
-    handle, paths = httpx.HTTPTransport.handle_request, []
+@with_httpx_too
+def test_a_redirect_is_not_followed(url: str, mode: str) -> None:
+    with Proxy(url, lambda exchange: exchange.reply(307, b"", {"Location": "/moved"})) as proxy:
+        with closing(client(mode, [proxy.url])) as db, pytest.raises(firn.UnsupportedError, match="307"):
+            db.head()
+        assert not proxy.to("/moved")
 
-    @wraps(handle)
-    def traced(transport: httpx.HTTPTransport, request: httpx.Request) -> httpx.Response:
-        paths.append(request.url.path)
-        return handle(transport, request)
 
-    db.head()
-    assert [uses_httpx for _, uses_httpx in db._connections.pool()._all.values()] == [False]
-    monkeypatch.setattr(httpx.HTTPTransport, "handle_request", traced)
-    db.head()
-    assert paths[-1] == "/v1/head"
+@with_httpx_too
+def test_a_request_whose_response_is_lost_is_not_sent_again(url: str, mode: str) -> None:
+    def serve(exchange: Exchange) -> None:
+        if not exchange.path.endswith("/redeliver"):
+            exchange.forward()
+
+    with Proxy(url, serve) as proxy, closing(client(mode, [proxy.url])) as db:
+        with pytest.raises(firn.UnknownError):
+            db.redeliver("any", types="A")
+        assert len(proxy.to("/redeliver")) == 1
+
+
+@each_mode
+@pytest.mark.parametrize(
+    ("status", "answer"),
+    [(200, b"{}"), (200, b'{"position":1,"repeated":false,"writes":7}'), (409, b'{"kind":"a","ids":[1]}')],
+)
+def test_a_garbled_answer_leaves_an_append_unknown(url: str, mode: str, status: int, answer: bytes) -> None:
+    def serve(exchange: Exchange) -> None:
+        exchange.reply(status, answer) if exchange.path == "/v1/append" else exchange.forward()
+
+    with Proxy(url, serve) as proxy, closing(client(mode, [proxy.url], timeout=0.3)) as db:
+        db.head()
+        with pytest.raises(firn.UnknownError) as raised:
+            db.append(NewEvent("a-1", "A"))
+    assert raised.value.command_id and str(raised.value.ids[0]).encode() in proxy.to("/append")[0].body
+
+
+def test_closing_the_client_leaves_an_append_in_flight_unknown(url: str) -> None:
+    def serve(exchange: Exchange) -> None:
+        db.close() if exchange.path == "/v1/append" else exchange.forward()
+
+    with Proxy(url, serve) as proxy, firn.Firn(proxy.url) as db:
+        with pytest.raises(firn.UnknownError, match="closed") as raised:
+            db.append(NewEvent("a-1", "A"))
+        assert raised.value.ids
+        with pytest.raises(RuntimeError, match="closed"):
+            db.append(NewEvent("a-1", "A"))
+
+
+@each_mode
+def test_a_late_surplus_response_answers_no_request(url: str, mode: str) -> None:
+    with Proxy(url) as proxy, closing(client(mode, [proxy.url])) as db:
+        head = db.head()
+        proxy.exchanges[-1].write(WHOLE.replace(b"7", b"-"))
+        time.sleep(0.05)  # for the event loop to read it
+        assert db.head() == head
+
+
+def test_what_arrives_before_tls_does_not_pass_for_a_response() -> None:
+    async def main() -> None:
+        with socket.create_server(("127.0.0.1", 0)) as server, closing(AsyncSocket()) as near:
+            await near.connect(socket.socket(), server.getsockname(), 60)
+            with server.accept()[0] as far:
+                far.sendall(WHOLE)
+                await asyncio.sleep(0.05)
+                with pytest.raises(ConnectionError, match="before TLS"):
+                    await near.start_tls(ssl.create_default_context(), "firn.test", 1)
+
+    asyncio.run(main())
+
+
+@each_mode
+def test_a_refusal_before_the_end_of_the_request_is_read(mode: str) -> None:
+    def refuse(server: socket.socket) -> None:
+        for status in (404, 413):  # the first is for /v1/cluster
+            with server.accept()[0] as peer:
+                peer.recv(1 << 16)
+                peer.sendall(b"HTTP/1.1 %d X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n" % status)
+                peer.shutdown(socket.SHUT_WR)
+                time.sleep(0.2)
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=refuse, args=(server,), daemon=True).start()
+        url = f"http://127.0.0.1:{server.getsockname()[1]}"
+        with closing(client(mode, [url])) as db, pytest.raises(firn.TooLargeError):
+            db.append(NewEvent("a-1", "A", "x" * 20_000_000))
+
+
+def test_a_stalled_event_loop_does_not_lose_a_response(url: str) -> None:
+    async def main() -> None:
+        loop, stalled = asyncio.get_running_loop(), threading.Event()
+
+        def stall() -> None:
+            stalled.set()
+            time.sleep(1)
+
+        def serve(exchange: Exchange) -> None:
+            if exchange.path == "/v1/head":
+                loop.call_soon_threadsafe(stall)
+                stalled.wait(60)
+            exchange.reply(200, BODY)
+
+        with Proxy(url, serve) as proxy:
+            async with firn.AsyncFirn(proxy.url, timeout=0.3) as db:
+                assert await db.head() == 7
+
+    asyncio.run(main())
 
 
 def test_an_abandoned_async_client_closes_its_sockets(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("firn._async_direct.IDLE_SECONDS_MAX", 0.01)
+    monkeypatch.setattr("firn._async_socket.IDLE_SECONDS_MAX", 0.01)
+    monkeypatch.setattr("firn._transport.IDLE_SECONDS_MAX", 0.01)
     with Proxy(url) as proxy, closing(client("asyncio", [proxy.url])) as db:
         db.head()
         until(lambda: all(sock.fileno() < 0 for sock in proxy.sockets))

@@ -15,7 +15,7 @@ from ._points import Position, Recorded, Revision, timed_position
 from ._repeat import earlier_forms
 from ._session import Call, Session
 from ._warnings import FirnWarning, warn
-from .errors import IdReusedError, InvalidError, UnknownError
+from .errors import FirnError, IdReusedError, InvalidError, UnknownError
 
 
 @dataclass(frozen=True)
@@ -77,11 +77,22 @@ def warn_if_last_unchecked(answer: Json) -> None:
 def _send(session: Session, body: Json, command: UUID, mark: Json) -> Operation[Appended]:
     if mark:
         body = body | {"command": mark}
+    call = Call("POST", "append", body=body, changes=True)
     try:
-        answer = yield from session.call(Call("POST", "append", body=body, changes=True))
+        try:
+            return _appended((yield from session.call(call)))
+        except FirnError, FirnWarning:  # the program has made that warning an error
+            raise
+        except Exception as error:  # the answer is garbled, or the client was closed before a retry
+            if not call.may_be_applied:
+                raise
+            raise UnknownError(f"the append may be stored; retry it with the same ids: {error!r}") from error
     except UnknownError as error:
         error.command_id, error.ids = command, [event["id"] for event in body["events"]]
         raise
+
+
+def _appended(answer: Json) -> Appended:
     warn_if_last_unchecked(answer)
     states, doomed = {}, {}
     for result in answer.get("schedules", ()):

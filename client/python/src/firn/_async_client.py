@@ -1,12 +1,10 @@
 """The client for asyncio."""
 
 import asyncio
-from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Sequence
-from copy import copy
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine
 from functools import wraps
 from inspect import markcoroutinefunction
-from typing import Any, Concatenate, TypeForm
-from uuid import UUID
+from typing import TYPE_CHECKING, Any, Concatenate, TypeForm
 
 import anyio
 
@@ -25,21 +23,21 @@ from . import (
     _streams,
     _work,
 )
-from ._async_driver import Driver, close_dropped, new_connections
-from ._cluster import expected_id
+from ._async_driver import Driver
+from ._base_client import BaseClient
 from ._delivery import Delivery
-from ._effects import (
-    Iteration,
-    Operation,
-)
+from ._effects import Iteration, Operation
 from ._handling import Handling
 from ._reading import AsyncReading, ReadSteps
-from ._session import Session, choose_token, tls_context
-from ._tokens import TokenFunction, in_task
+from ._session import Session
+from ._tokens import TokenFunction
 from ._typed import UNTYPED
 from .projection import AsyncDatabase, Projection
 from .projection._host import Tasks
 from .projection._runner import Runner
+
+if TYPE_CHECKING:
+    import httpx  # noqa: F401 (a string names it, because it is optional)
 
 
 def _method[**P, T = Any](
@@ -88,36 +86,14 @@ def _reader[**P, T = Any](
     return method
 
 
-class AsyncFirn:
+class AsyncFirn(BaseClient[TokenFunction, "httpx.AsyncClient"]):
     """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions.
 
     A call reads its arguments before it returns, and sends nothing until it is awaited.
     A function for `token` may be async. A plain one runs in a thread.
     """
 
-    def __init__(
-        self,
-        addresses: str | Sequence[str] | None = None,
-        *,
-        token: str | TokenFunction | None = None,
-        tls_ca: str | None = None,
-        tls_cert: str | None = None,
-        tls_key: str | None = None,
-        timeout: float = 30,
-        cluster_id: str | UUID | None = None,
-    ) -> None:
-        self._session = Session(
-            addresses, choose_token(token, tls_cert), timeout, in_task, expected_id(cluster_id)
-        )
-        self._connections = new_connections(tls_context(self._session, tls_ca, tls_cert, tls_key))
-        self._owns_connections = True
-
-    def with_token(self, token: str | TokenFunction) -> AsyncFirn:
-        """Returns a client for another user. It borrows this one's connections, and needs no closing."""
-        other = copy(self)
-        other._session = self._session.with_token(token)
-        other._owns_connections = False
-        return other
+    _is_async = True
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
@@ -199,7 +175,7 @@ class AsyncFirn:
     async def aclose(self) -> None:
         if not self._owns_connections:
             return
-        await close_dropped(self._connections.close())
+        self._connections.close()
         await asyncio.sleep(0)  # the event loop closes the sockets in its next round
 
     async def __aenter__(self) -> AsyncFirn:

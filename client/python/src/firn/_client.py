@@ -1,13 +1,11 @@
 """The blocking client."""
 
 import threading
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Generator
 from concurrent import futures
-from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
-from typing import Any, Concatenate, TypeForm
-from uuid import UUID
+from typing import TYPE_CHECKING, Any, Concatenate, TypeForm
 
 from . import (
     _append,
@@ -24,21 +22,20 @@ from . import (
     _streams,
     _work,
 )
-from ._cluster import expected_id
+from ._base_client import BaseClient
 from ._delivery import Delivery
-from ._driver import Driver, close_dropped, new_connections
-from ._effects import (
-    Iteration,
-    Operation,
-)
+from ._driver import Driver, block_on
+from ._effects import Iteration, Operation
 from ._handling import Handling
 from ._reading import Reading, ReadSteps
-from ._session import Session, choose_token, tls_context
-from ._tokens import in_thread
+from ._session import Session
 from ._typed import UNTYPED
 from .projection import Database, Projection
-from .projection._host import Threads, block_on
+from .projection._host import Threads
 from .projection._runner import Runner
+
+if TYPE_CHECKING:
+    import httpx  # noqa: F401 (a string names it, because it is optional)
 
 
 def _method[**P, T = Any](
@@ -71,7 +68,7 @@ def _reader[**P, T = Any](
     return method
 
 
-class Firn:
+class Firn(BaseClient[Callable[[], str], "httpx.Client"]):
     """A client of one cluster. Threads can share it, and a forked process opens its own connections.
 
     Without addresses it uses FIRN_URL, or else those of `firn up`. The TLS options name PEM files.
@@ -80,31 +77,10 @@ class Firn:
     `timeout` limits each request with all its retries, in seconds.
     With `cluster_id`, or else FIRN_CLUSTER_ID, it uses no other cluster. Otherwise it stays with the
     cluster that it finds first.
+    With `http_client`, every request goes through that client of httpx, which the caller closes.
     """
 
-    def __init__(
-        self,
-        addresses: str | Sequence[str] | None = None,
-        *,
-        token: str | Callable[[], str] | None = None,
-        tls_ca: str | None = None,
-        tls_cert: str | None = None,
-        tls_key: str | None = None,
-        timeout: float = 30,
-        cluster_id: str | UUID | None = None,
-    ) -> None:
-        self._session = Session(
-            addresses, choose_token(token, tls_cert), timeout, in_thread, expected_id(cluster_id)
-        )
-        self._connections = new_connections(tls_context(self._session, tls_ca, tls_cert, tls_key))
-        self._owns_connections = True
-
-    def with_token(self, token: str | Callable[[], str]) -> Firn:
-        """Returns a client for another user. It borrows this one's connections, and needs no closing."""
-        other = copy(self)
-        other._session = self._session.with_token(token)
-        other._owns_connections = False
-        return other
+    _is_async = False
 
     append = _method(_append.append)
     decide = _method(_decide.decide)
@@ -196,9 +172,8 @@ class Firn:
         block_on(Runner(Threads(self._connections), self._session, projection, database, rebuilds=True).run())
 
     def close(self) -> None:
-        if not self._owns_connections:
-            return
-        close_dropped(self._connections.close())
+        if self._owns_connections:
+            self._connections.close()
 
     def __enter__(self) -> Firn:
         return self

@@ -21,7 +21,7 @@ class Captured:
 
 @dataclass
 class Send:
-    """Gives the response, or raises httpx's error. Receive reads the body of a successful stream."""
+    """Gives the response, or raises TransportError. Receive reads the body of a successful stream."""
 
     request: Request
 

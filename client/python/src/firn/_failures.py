@@ -2,12 +2,9 @@
 
 import ssl
 
-import httpx
-
 from . import errors
-from ._http import Response
-
-_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
+from ._http import NotSent, Response, TransportError
+from ._json import Json
 
 
 def final_error(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
@@ -27,16 +24,23 @@ def out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> error
     )
 
 
-def from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors.FirnError:
+def from_transport(url: str, lost: TransportError, reached: bool) -> errors.FirnError:
     """Once a node was reached, a bad certificate is one node's fault, which a renewal can repair."""
-    message = str(lost) or type(lost).__name__
+    message = str(lost)
     cause: BaseException | None = lost
     while cause is not None:
         if isinstance(cause, ssl.SSLCertVerificationError):
             kind = errors.UnavailableError if reached else errors.UnauthenticatedError
             return kind(f"the certificate of {url} is not trusted; check tls_ca: {message}")
         cause = cause.__cause__ or cause.__context__
-    return errors.UnavailableError(message) if isinstance(lost, _NOT_SENT) else errors.UnknownError(message)
+    return errors.UnavailableError(message) if isinstance(lost, NotSent) else errors.UnknownError(message)
+
+
+def from_answer(problem: Json) -> errors.FirnError:
+    try:
+        return errors.from_problem(problem)
+    except Exception as error:
+        return errors.UnknownError(f"an error's answer is garbled; check the address: {error!r}")
 
 
 def from_proxy(url: str, response: Response) -> errors.FirnError:

@@ -1,17 +1,30 @@
-"""Requests and responses, whichever transport carries them. Every transport raises httpx's errors."""
+"""Requests and responses, and the errors of a connection."""
 
 import re
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import NamedTuple
+from typing import NamedTuple, Self
 from urllib.parse import quote_plus
 
 from ._answers import parse_answer
 from ._json import Json
 
 CLUSTER_HEADER = "Firn-Cluster-Id"
+USER_AGENT = "firn-python"
 
 _needs_no_escape = re.compile(r"[\w.~-]*", re.ASCII).fullmatch
+
+
+class TransportError(Exception):
+    """A request has got no complete response. It may have been applied."""
+
+    @classmethod
+    def of(cls, cause: Exception) -> Self:
+        return cls("timed out" if isinstance(cause, TimeoutError) else str(cause) or type(cause).__name__)
+
+
+class NotSent(TransportError):
+    """No part of the request has left."""
 
 
 class Store(NamedTuple):
@@ -44,7 +57,9 @@ class Request:
         return f"/v1/{self.path}?{query.lstrip('&')}" if query else f"/v1/{self.path}"
 
     def headers(self) -> list[tuple[str, str]]:
-        headers = [] if self.body is None else [("Content-Type", self.content_type)]
+        headers = [("User-Agent", USER_AGENT)]
+        if self.body is not None:
+            headers.append(("Content-Type", self.content_type))
         if self.token is not None:
             headers.append(("Authorization", f"Bearer {self.token}"))
         if self.key is not None:

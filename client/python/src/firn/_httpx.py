@@ -1,138 +1,105 @@
-"""Connections through httpx: for proxies, for a password in the URL, and for tools that hook httpx.
+"""Sends requests through the caller's `http_client`, which manages its connections itself."""
 
-httpcore's pool does work that is quadratic in its size for every request (httpx issue 3215). So
-each connection is a whole httpx client.
-"""
+import asyncio
+from collections.abc import AsyncIterator, Callable, Iterator
+from concurrent.futures import Future
+from math import inf
+from typing import Any, cast
 
-from collections.abc import AsyncIterator, Iterator
-from types import FunctionType
-from typing import Any
-
-import httpcore
 import httpx
 
-from ._http import CLUSTER_HEADER, Request, Response
-from ._stop import Sockets
+from ._connections import process
+from ._http import CLUSTER_HEADER, NotSent, Request, Response
+from ._stop import Stop, wait_for_job
+from ._tokens import in_thread
 
-_PACKAGES = frozenset(("httpx", "httpx._transports", "httpcore._sync", "httpcore._async"))
+_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 
-
-def is_hooked() -> bool:
-    """Reports whether a tool for tracing or mocking has replaced a part of httpx, to see its requests."""
-    for function in (
-        httpx.Client.send,
-        httpx.AsyncClient.send,
-        httpx.HTTPTransport.handle_request,
-        httpx.AsyncHTTPTransport.handle_async_request,
-        httpcore.ConnectionPool.handle_request,
-        httpcore.AsyncConnectionPool.handle_async_request,
-    ):
-        # A wrapper may copy a function's name and module, but not its type and its globals.
-        if type(function) is not FunctionType or function.__globals__.get("__package__") not in _PACKAGES:
-            return True
-    return False
+_closing: set[asyncio.Future[Any]] = set()  # the event loop would not keep them alive
 
 
-def _request(request: Request) -> httpx.Request:
-    timeout = httpx.Timeout(request.silence_seconds, connect=request.connect_seconds)
-    return httpx.Request(
-        request.method,
-        request.address + request.target(),
-        headers=request.headers(),
-        content=request.body,
-        extensions={"timeout": timeout.as_dict()},
-    )
+def connector(http: object, is_async: bool) -> Callable[[str], HttpxConnection]:
+    kind = httpx.AsyncClient if is_async else httpx.Client
+    if not isinstance(http, kind):
+        raise TypeError(f"http_client is {http!r}; pass an httpx.{kind.__name__}")
+    users: list[tuple[int, int]] = []
+
+    def connect(_: str) -> HttpxConnection:
+        if not users:
+            users.append(process())
+        if users[0] != process():  # each process could read the other's responses
+            raise RuntimeError("http_client was used before a fork; create both clients after the fork")
+        return HttpxConnection(http)
+
+    return connect
 
 
-class _Connection:
-    def __init__(self) -> None:
-        self._timeouts: dict[str, Any] = {}  # httpcore looks at them again when it starts on the body
-        self._finished = False
+class HttpxConnection:
+    """Serves one request."""
 
-    def is_finished(self) -> bool:
-        return self._finished
+    _response: httpx.Response | None = None
+    _pieces: Iterator[bytes] | AsyncIterator[bytes]
+
+    def __init__(self, http: httpx.Client | httpx.AsyncClient) -> None:
+        self._http = http
+
+    async def send(self, request: Request, stop: Stop | None) -> Response:
+        http, url = self._http, request.address + request.target()
+        timeout = httpx.Timeout(request.silence_seconds, connect=request.connect_seconds)
+        self._request = sent = http.build_request(
+            request.method, url, headers=request.headers(), content=request.body, timeout=timeout
+        )
+        try:
+            if isinstance(http, httpx.AsyncClient):
+                got = self._response = await http.send(sent, stream=True, follow_redirects=False)
+                self._pieces = got.aiter_bytes()
+            else:
+                got = self._response = self._call(
+                    lambda: http.send(sent, stream=True, follow_redirects=False), stop
+                )
+                self._pieces = got.iter_bytes()
+        except _NOT_SENT as error:
+            raise NotSent.of(error) from error
+        response, pieces = Response(got.status_code, got.headers.get(CLUSTER_HEADER)), []
+        if not (request.stream and response.is_success):
+            while piece := await self.receive(request.silence_seconds, stop):
+                pieces.append(piece)
+            response.content = b"".join(pieces)
+        return response
+
+    async def receive(self, seconds: float | None, stop: Stop | None) -> bytes:
+        self._request.extensions["timeout"]["read"] = seconds  # httpx looks again when it starts on the body
+        if isinstance(pieces := self._pieces, AsyncIterator):
+            return await anext(pieces, b"")
+        return self._call(lambda: next(pieces, b""), stop)
+
+    def finish(self) -> bool:
+        return False
 
     def is_fresh(self) -> bool:
-        """httpx checks that itself."""
-        return True
+        return False
 
-    def record_failure(self) -> None:
-        """httpx chooses among the IP addresses itself."""
-
-
-class HttpxConnection(_Connection):
-    def __init__(self, http: httpx.Client) -> None:
-        super().__init__()
-        self.sockets = Sockets()
-        self._http = http
-        self._response: httpx.Response | None = None
-        self._pieces: Iterator[bytes] = iter(())
-
-    def send(self, request: Request, interruptible: bool) -> Response:
-        sent = _request(request)
-        self._timeouts, self._finished = sent.extensions["timeout"], False
-        if interruptible:
-            sent.extensions["trace"] = self._trace
-        got = self._response = self._http.send(sent, stream=True)
-        self._add_socket(got.extensions.get("network_stream"))
-        response = Response(got.status_code, got.headers.get(CLUSTER_HEADER))
-        if request.stream and response.is_success:
-            self._pieces = got.iter_bytes()
+    def close(self, failed: bool = False) -> None:
+        if self._response is None or self._response.is_closed:
+            return
+        if isinstance(self._http, httpx.Client):
+            self._response.close()
         else:
-            response.content, self._finished, self._response = got.read(), True, None
-        return response
+            _closing.add(task := asyncio.gather(self._response.aclose(), return_exceptions=True))
+            task.add_done_callback(_closing.discard)
 
-    def receive(self, seconds: float | None) -> bytes:
-        self._timeouts["read"] = seconds
-        piece = next(self._pieces, b"")
-        self._finished = not piece
-        return piece
-
-    def close(self) -> None:
-        try:
-            if self._response is not None:
-                self._response.close()
-        finally:
-            self._http.close()
-
-    def _trace(self, step: str, info: dict[str, Any]) -> None:
-        """Learns of a socket before its first response."""
-        if step.endswith((".connect_tcp.complete", ".start_tls.complete")):
-            self._add_socket(info["return_value"])
-
-    def _add_socket(self, network_stream: Any) -> None:
-        if sock := network_stream and network_stream.get_extra_info("socket"):
-            self.sockets.add(sock)
+    def _call[T](self, function: Callable[[], T], stop: Stop | None) -> T:
+        """httpx cannot cancel a blocking call. So it runs in a thread, which is abandoned at `stop`."""
+        if stop is None:
+            return function()
+        job = in_thread(function, lambda outcome: outcome)
+        if not wait_for_job(job, inf, stop):
+            job.add_done_callback(_close_late_response)
+        if isinstance(outcome := job.result(timeout=0), BaseException):
+            raise outcome
+        return cast(T, outcome)
 
 
-class AsyncHttpxConnection(_Connection):
-    def __init__(self, http: httpx.AsyncClient) -> None:
-        super().__init__()
-        self._http = http
-        self._response: httpx.Response | None = None
-        self._pieces: AsyncIterator[bytes] | None = None
-
-    async def send(self, request: Request) -> Response:
-        sent = _request(request)
-        self._timeouts, self._finished = sent.extensions["timeout"], False
-        got = self._response = await self._http.send(sent, stream=True)
-        response = Response(got.status_code, got.headers.get(CLUSTER_HEADER))
-        if request.stream and response.is_success:
-            self._pieces = got.aiter_bytes()
-        else:
-            response.content, self._finished, self._response = await got.aread(), True, None
-        return response
-
-    async def receive(self, seconds: float | None) -> bytes:
-        assert self._pieces is not None
-        self._timeouts["read"] = seconds
-        piece = await anext(self._pieces, b"")
-        self._finished = not piece
-        return piece
-
-    async def close(self) -> None:
-        try:
-            if self._response is not None:
-                await self._response.aclose()
-        finally:
-            await self._http.aclose()
+def _close_late_response(job: Future[object]) -> None:
+    if isinstance(response := job.result(), httpx.Response):
+        response.close()

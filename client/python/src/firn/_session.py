@@ -3,7 +3,6 @@
 import logging
 import os
 import random
-import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import copy
@@ -13,13 +12,11 @@ from time import monotonic
 from typing import Any
 from urllib.parse import quote, urlsplit
 
-import httpx
-
 from . import errors
 from ._cluster import Cluster, Shown, known_id
 from ._effects import Captured, EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
-from ._failures import final_error, from_proxy, from_transport, out_of_time
-from ._http import Request, Response, Store, encode_query
+from ._failures import final_error, from_answer, from_proxy, from_transport, out_of_time
+from ._http import Request, Response, Store, TransportError, encode_query
 from ._json import Json, dumps, present
 from ._points import checkpoint_of
 from ._shared_appends import SharingRefused, send_append
@@ -68,6 +65,7 @@ class Call:
     long: bool = False  # a node may work on it for any time
     blocks: bool = False  # a node may hold it until its time limit
     stream: bool = False  # Receive reads the answer; the call returns its token
+    may_be_applied: bool = False  # the session sets it, after an answer or an unknown outcome
 
     @property
     def takes(self) -> bool:
@@ -209,13 +207,14 @@ class Session:
                     yield from self._try_out(url, token, min(limit, 2))
                 sent = True
                 answer = yield from self._send(url, call, token, body, limit, store)
+                call.may_be_applied = True
                 self._began_in = store if store.cluster else self._store()
                 yield EndTurn()
                 return answer
             except SharingRefused:
                 yield EndTurn()
                 continue
-            except httpx.RequestError as lost:
+            except TransportError as lost:
                 error = from_transport(url, lost, self._nodes.reached)
             except errors.FirnError as refusal:
                 error = refusal
@@ -231,6 +230,7 @@ class Session:
                     end = max(end, monotonic() + self.timeout)
                 continue
             uncertain |= call.changes and sent and error.retry == "same-ids"
+            call.may_be_applied = uncertain
             if sent and (uncertain or error.retry == "no"):
                 self._began_in = store if store.cluster else self._store()
             if error.retry == "no":
@@ -277,7 +277,7 @@ class Session:
     @contextmanager
     def streaming(self) -> Iterator[None]:
         """Surrounds the reading of a stream. Once it ends, breaks or falls silent, another node is next."""
-        with suppress(httpx.RequestError):
+        with suppress(TransportError):
             yield
         self._leave(self._streams_from)
 
@@ -322,7 +322,7 @@ class Session:
         token = token if with_token else None
         try:
             response: Response = yield Send(_request(url, Call("GET", "cluster"), token, None, limit, store))
-        except httpx.RequestError:
+        except TransportError:
             return Shown()
         self._nodes.reached = True
         about = ((response.is_success or response.status == 401) and response.object()) or {}
@@ -362,7 +362,7 @@ class Session:
             if response.is_success:
                 return answer
             if isinstance(answer.get("kind"), str):
-                raise errors.from_problem(answer)
+                raise from_answer(answer)
         raise from_proxy(url, response)
 
     def _check(self, url: str, token: Token | None, limit: float) -> Operation[Store]:
@@ -373,10 +373,10 @@ class Session:
         given = url in self._given
         try:
             cluster = yield from self._ask_cluster(url, token, limit, trusted=given)
-        except (errors.FirnError, httpx.RequestError) as error:
+        except (errors.FirnError, TransportError) as error:
             if not given:  # whatever answers there now, the other nodes may still do
-                raise errors.UnavailableError(str(error) or type(error).__name__) from error
-            if isinstance(error, httpx.RequestError) or error.retry == "safe":
+                raise errors.UnavailableError(str(error)) from error
+            if isinstance(error, TransportError) or error.retry == "safe":
                 raise
             if error.retry != "no" or isinstance(error, errors.UnauthenticatedError):
                 return self._store()  # the request itself will tell, and the next one asks again
@@ -480,14 +480,3 @@ def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | T
     if token is not None or cert:
         return token
     return os.environ.get("FIRN_TOKEN", "").strip() or None
-
-
-def tls_context(session: Session, ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
-    if key and not cert:
-        raise ValueError("tls_key needs tls_cert; pass both")
-    if (ca or cert) and not all(url.startswith("https:") for url in session._given):
-        raise ValueError("TLS is configured, but an address with http would not use it; change it to https")
-    context = ssl.create_default_context(cafile=ca) if ca else httpx.create_ssl_context()
-    if cert:
-        context.load_cert_chain(cert, key)
-    return context

@@ -18,11 +18,9 @@ from enum import Enum
 from time import monotonic
 from typing import Any
 
-import httpx
-
 from ._answers import parse_answer
 from ._effects import EndTurn, JoinAppends, Operation, Receive, Send, WaitForSignal
-from ._http import Request, Response
+from ._http import NotSent, Request, Response, TransportError
 from ._signals import Signal
 
 _IN_FLIGHT = 2
@@ -137,9 +135,9 @@ class SharedAppends:
                 return
             if line.is_waiting:
                 self._withdraw(line)
-                line.outcome = httpx.PoolTimeout("timed out before it was sent")
+                line.outcome = NotSent("timed out before it was sent")
                 return
-            line.outcome = httpx.ReadTimeout("timed out")
+            line.outcome = TransportError("timed out")
         self._drop_idle(line.request.address)  # the retry may begin before the request has timed out too
 
     def leave(self, line: Line) -> None:
@@ -185,7 +183,7 @@ class SharedAppends:
             self._spawn(self._send(lines))
 
     def _send(self, lines: list[Line]) -> Operation[None]:
-        rest: Response | Exception = httpx.ReadError("the shared response has no line for this append")
+        rest: Response | Exception = TransportError("the shared response has no line for this append")
         longest = max((line.request for line in lines), key=lambda request: request.node_seconds or 0)
         body = b"\n".join([line.request.body or b"" for line in lines]) + b"\n"
         request = replace(

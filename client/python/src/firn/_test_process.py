@@ -8,13 +8,12 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
+from http.client import HTTPConnection
 from importlib import metadata
 from pathlib import Path
 from typing import IO, BinaryIO
-
-import httpx
 
 _server_inputs: set[IO[bytes]] = set()
 
@@ -145,7 +144,9 @@ def _started(output: str) -> Started:
     if not nodes:
         raise RuntimeError(f"firn up has printed no addresses:\n{output}")
     urls = [f"http://{node['http']}" for node in nodes]
-    cluster = httpx.get(f"{urls[0]}/v1/cluster", trust_env=False, timeout=60).raise_for_status().json()
+    with closing(HTTPConnection(nodes[0]["http"], timeout=60)) as node:
+        node.request("GET", "/v1/cluster")
+        cluster = json.load(node.getresponse())
     return Started(",".join(node["address"] for node in nodes), urls, cluster["id"])
 
 

@@ -131,7 +131,7 @@ def _unusable(result: object) -> FirnError:
     return UnauthenticatedError(f"the token function returned {what}; {advice}")
 
 
-def in_thread(function: TokenFunction, finish: Callable[[object], object]) -> futures.Future[object]:
+def in_thread(function: Callable[[], object], finish: Callable[[object], object]) -> futures.Future[object]:
     """The thread is a daemon, so that a function that hangs lets the program end."""
     job = futures.Future[object]()
     job.set_running_or_notify_cancel()
@@ -143,7 +143,7 @@ def in_thread(function: TokenFunction, finish: Callable[[object], object]) -> fu
             result = error
         job.set_result(finish(result))
 
-    threading.Thread(target=copy_context().run, args=(run,), name="firn-token", daemon=True).start()
+    threading.Thread(target=copy_context().run, args=(run,), name="firn-call", daemon=True).start()
     return job
 
 

@@ -1,16 +1,9 @@
-"""HTTP/1.1 as bytes, for direct connections. httptools parses the responses.
-
-These connections exist because httpx takes several times as long for a call as all the rest of the client.
-"""
+"""HTTP/1.1 as bytes. httptools parses the responses."""
 
 import httptools
-import httpx
 
 from ._address import Address
-from ._http import CLUSTER_HEADER, Request, Response
-
-IDLE_SECONDS_MAX = 5.0  # as in httpx; balancers forget idle connections
-READ_BYTES = 1 << 16
+from ._http import CLUSTER_HEADER, USER_AGENT, Request, Response, TransportError
 
 _CLUSTER_HEADER = CLUSTER_HEADER.lower().encode()
 _HEAD_BYTES_MAX = 1 << 17
@@ -18,7 +11,7 @@ _HEAD_BYTES_MAX = 1 << 17
 
 def encode_request(request: Request, address: Address) -> bytes:
     body, target = request.body or b"", address.prefix + request.target()
-    head = f"{request.method} {target} HTTP/1.1\r\nHost: {address.authority}\r\n"
+    head = f"{request.method} {target} HTTP/1.1\r\n{address.headers}"
     for name, value in request.headers():
         if not value.isprintable():
             raise ValueError(f"the header {name} has a line break or another invalid character; check it")
@@ -26,6 +19,11 @@ def encode_request(request: Request, address: Address) -> bytes:
     if request.method != "GET":
         head += f"Content-Length: {len(body)}\r\n"
     return head.encode() + b"\r\n" + body
+
+
+def encode_tunnel_request(address: Address) -> bytes:
+    line = f"CONNECT {address.host_and_port} HTTP/1.1\r\nHost: {address.host_and_port}\r\n"
+    return f"{line}User-Agent: {USER_AGENT}\r\n{address.proxy_headers}\r\n".encode()
 
 
 class ResponseReader:
@@ -46,12 +44,12 @@ class ResponseReader:
         self.complete = self.reusable = self._has_framing = False
         self._head_bytes = 0
 
-    def feed(self, data: bytes | memoryview) -> None:
+    def feed(self, data: bytes) -> None:
         """No data means that the peer has closed the connection."""
         if not data:
             self.reusable = False
             if not self.complete and (self.response is None or self._has_framing):
-                raise httpx.RemoteProtocolError("the connection was closed before the end of the response")
+                raise TransportError("the connection was closed before the end of the response")
             self.complete = True
             return
         try:
@@ -59,11 +57,11 @@ class ResponseReader:
         except (httptools.HttpParserError, httptools.HttpParserUpgrade) as error:
             self.reusable = False
             if not self.complete:
-                raise httpx.RemoteProtocolError(f"the response is not valid HTTP: {error}") from error
+                raise TransportError(f"the response is not valid HTTP: {error}") from error
         if self.response is None:
             self._head_bytes += len(data)
             if self._head_bytes > _HEAD_BYTES_MAX:
-                raise httpx.RemoteProtocolError("the head of the response is too long")
+                raise TransportError("the head of the response is too long")
 
     def take(self) -> bytes:
         body = b"".join(self.pieces)
@@ -101,9 +99,3 @@ class ResponseReader:
     def on_message_complete(self) -> None:
         if self.response is not None:
             self.complete, self.reusable = True, self._parser.should_keep_alive()
-
-
-def transport_error(error: OSError, *, connected: bool) -> httpx.TransportError:
-    if isinstance(error, TimeoutError):
-        return (httpx.ReadTimeout if connected else httpx.ConnectTimeout)("timed out")
-    return (httpx.ReadError if connected else httpx.ConnectError)(str(error) or type(error).__name__)

@@ -8,12 +8,13 @@ from time import monotonic
 from typing import Any
 
 from .._append import Appended
+from .._driver import block_on
 from .._events import Event
 from .._points import HasPosition, Position, position_of
 from ..errors import TimedOutError
 from . import _statements as sql
 from ._definition import Projection
-from ._host import block_on, blocking_sleep
+from ._host import blocking_sleep
 from ._page import micros_of
 from ._sets import LOST
 from ._transaction import Transaction, describe, is_locked

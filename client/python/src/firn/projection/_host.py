@@ -7,7 +7,7 @@ A request to Firn runs beside the runner, which meanwhile shows that it is alive
 import asyncio
 import threading
 import time
-from collections.abc import Awaitable, Coroutine, Iterator
+from collections.abc import Awaitable, Iterator
 from concurrent import futures
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
@@ -23,22 +23,13 @@ from .._effects import Emit, Iteration, Operation, StopOn
 from ._errors import ProjectionError
 
 
-def block_on[T](coroutine: Coroutine[Any, Any, T]) -> T:
-    try:
-        coroutine.send(None)
-    except StopIteration as end:
-        value: T = end.value
-        return value
-    raise AssertionError("a coroutine of the blocking client has suspended")
-
-
 async def blocking_sleep(seconds: float) -> None:
     time.sleep(seconds)
 
 
 @dataclass(frozen=True)
 class Threads:
-    connections: Connections[_driver.Connection]
+    connections: Connections
     is_async = False
 
     @contextmanager
@@ -78,7 +69,7 @@ class Threads:
 
 @dataclass(frozen=True)
 class Tasks:
-    connections: Connections[_async_driver.Connection]
+    connections: Connections
     is_async = True
 
     @contextmanager
