@@ -2,6 +2,7 @@
 
 import ssl
 import subprocess
+import threading
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -85,6 +86,22 @@ def test_an_append_without_a_tunnel_is_not_sent(url: str, mode: str, monkeypatch
             pytest.raises(firn.UnavailableError, match="status 407"),
         ):
             db.append(EVENT)
+
+
+def test_a_refused_tunnel_carries_no_later_request(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    stop = threading.Event()
+
+    def refuse(exchange: Exchange) -> None:
+        stop.set()  # so the connection does not count as failed
+        exchange.reply(407, b"")
+
+    with Proxy(url, refuse) as proxy:
+        monkeypatch.setenv("https_proxy", proxy.url)
+        with Firn("https://firn.test", token="secret", timeout=0.3) as db:
+            assert list(db.follow(stop=stop)) == []
+            with pytest.raises(firn.UnavailableError):
+                db.head()
+    assert {exchange.url for exchange in proxy.exchanges} == {"firn.test:443"}
 
 
 @pytest.mark.parametrize("scheme", ["https", "socks5"])

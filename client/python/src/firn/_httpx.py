@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator
 from concurrent.futures import Future
+from contextlib import suppress
 from math import inf
 from typing import Any, cast
 
@@ -83,7 +84,8 @@ class HttpxConnection:
         if self._response is None or self._response.is_closed:
             return
         if isinstance(self._http, httpx.Client):
-            self._response.close()
+            with suppress(Exception):  # it must not hide the request's outcome
+                self._response.close()
         else:
             _closing.add(task := asyncio.gather(self._response.aclose(), return_exceptions=True))
             task.add_done_callback(_closing.discard)

@@ -70,12 +70,12 @@ class SocketConnection:
         self._ip = await self._open(seconds)
         if address.has_tls and address.proxy:
             response = await self._exchange(encode_tunnel_request(address), True, seconds, stop)
+            self._reader = ResponseReader()  # that response must not make the connection reusable
             if not response.is_success:
                 raise TransportError(
                     f"the proxy has refused a tunnel with status {response.status};"
                     " check https_proxy and no_proxy"
                 )
-            self._reader = ResponseReader()  # the other takes the tunnel for a body
         if address.has_tls:
             await self._socket.start_tls(self._tls, address.host, seconds)
 
