@@ -83,9 +83,10 @@ def test_an_append_without_a_tunnel_is_not_sent(url: str, mode: str, monkeypatch
         monkeypatch.setenv("https_proxy", proxy.url)
         with (
             closing(client(mode, ["https://firn.test"], timeout=0.3)) as db,
-            pytest.raises(firn.UnavailableError, match="status 407"),
+            pytest.raises(firn.UnavailableError),
         ):
             db.append(EVENT)
+    assert {exchange.url for exchange in proxy.exchanges} == {"firn.test:443"}
 
 
 def test_a_refused_tunnel_carries_no_later_request(url: str, monkeypatch: pytest.MonkeyPatch) -> None:

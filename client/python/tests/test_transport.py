@@ -199,10 +199,12 @@ def test_a_request_whose_response_is_lost_is_not_sent_again(url: str, mode: str)
     [(200, b"{}"), (200, b'{"position":1,"repeated":false,"writes":7}'), (409, b'{"kind":"a","ids":[1]}')],
 )
 def test_a_garbled_answer_leaves_an_append_unknown(url: str, mode: str, status: int, answer: bytes) -> None:
-    def serve(exchange: Exchange) -> None:
-        exchange.reply(status, answer) if exchange.path == "/v1/append" else exchange.forward()
+    answers = [(400, b'{"kind":"invalid"}'), (status, answer)]  # the refusal ends any retries
 
-    with Proxy(url, serve) as proxy, closing(client(mode, [proxy.url], timeout=0.3)) as db:
+    def serve(exchange: Exchange) -> None:
+        exchange.reply(*answers.pop()) if exchange.path == "/v1/append" else exchange.forward()
+
+    with Proxy(url, serve) as proxy, closing(client(mode, [proxy.url])) as db:
         db.head()
         with pytest.raises(firn.UnknownError) as raised:
             db.append(NewEvent("a-1", "A"))
@@ -269,13 +271,15 @@ def test_a_stalled_event_loop_does_not_lose_a_response(url: str) -> None:
             time.sleep(1)
 
         def serve(exchange: Exchange) -> None:
-            if exchange.path == "/v1/head":
+            if len(proxy.to("/head")) == 2:
                 loop.call_soon_threadsafe(stall)
                 stalled.wait(60)
             exchange.reply(200, BODY)
 
         with Proxy(url, serve) as proxy:
-            async with firn.AsyncFirn(proxy.url, timeout=0.3) as db:
+            async with firn.AsyncFirn(proxy.url) as db:
+                await db.head()
+                db._session.timeout = 0.3  # only for the request that meets the stall
                 assert await db.head() == 7
 
     asyncio.run(main())
