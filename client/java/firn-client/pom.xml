@@ -28,6 +28,13 @@
       <artifactId>httpcore5</artifactId>
       <version>${httpcore.required}</version>
     </dependency>
+    <!-- Is copied into the jar, and so users need none of their own. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson3.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -84,6 +91,75 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Relocates before the compiler runs, and without our own classes: the package json imports the
+           copy, and the codecs keep their references to the application's Jackson. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/shaded/libraries.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>tools.jackson.core:jackson-core</include>
+                </includes>
+                <excludes>
+                  <exclude>io.github.firndb:firn-client</exclude>
+                </excludes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>tools.jackson.core</pattern>
+                  <shadedPattern>io.github.firndb.internal.shaded.jackson</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>unpack-libraries</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <unzip src="${project.build.directory}/shaded/libraries.jar" dest="${project.build.outputDirectory}"/>
+                <unzip src="${tools.jackson.core:jackson-core:jar}"
+                    dest="${project.build.outputDirectory}/META-INF/licenses/jackson-core">
+                  <patternset includes="META-INF/*LICENSE*,META-INF/*NOTICE*"/>
+                  <flattenmapper/>
+                </unzip>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- Is active where the sources are, and so not for those who depend on this module. -->

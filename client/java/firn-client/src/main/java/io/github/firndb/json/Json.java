@@ -254,13 +254,13 @@ public final class Json {
 
   /** Returns compact JSON in UTF-8. */
   public byte[] toBytes() {
-    return toString().getBytes(UTF_8);
+    return Printer.print(this);
   }
 
   /** Returns compact JSON. */
   @Override
   public String toString() {
-    return value instanceof NumberText number ? number.text() : Printer.print(this);
+    return value instanceof NumberText number ? number.text() : new String(toBytes(), UTF_8);
   }
 
   @Override

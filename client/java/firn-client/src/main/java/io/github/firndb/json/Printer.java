@@ -1,89 +1,54 @@
 package io.github.firndb.json;
 
-import java.util.HexFormat;
-import java.util.Map;
+import io.github.firndb.internal.shaded.jackson.JsonGenerator;
+import io.github.firndb.internal.shaded.jackson.ObjectWriteContext;
+import io.github.firndb.internal.shaded.jackson.StreamWriteConstraints;
+import io.github.firndb.internal.shaded.jackson.json.JsonFactory;
+import io.github.firndb.internal.shaded.jackson.json.JsonWriteFeature;
+import java.io.ByteArrayOutputStream;
 
 /**
  * Writes compact JSON with the same escapes as the Python and TypeScript clients. Firn recognises a
- * retry by its bytes, so they must not depend on a library's choices.
+ * retry by its bytes, so PrinterTest holds each version of Jackson to them.
  */
 final class Printer {
-  private final StringBuilder out = new StringBuilder(256);
+  private static final JsonFactory JACKSON =
+      JsonFactory.builder()
+          .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES)
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          // A request wraps values that are as deep as Json allows.
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
+          .build();
 
   private Printer() {}
 
-  static String print(Json json) {
-    Printer printer = new Printer();
-    printer.value(json);
-    return printer.out.toString();
+  static byte[] print(Json json) {
+    var utf8 = new ByteArrayOutputStream();
+    try (JsonGenerator out = JACKSON.createGenerator(ObjectWriteContext.empty(), utf8)) {
+      write(json, out);
+    }
+    return utf8.toByteArray();
   }
 
-  private void value(Json json) {
+  private static void write(Json json, JsonGenerator out) {
     if (json.isString()) {
-      string(json.asString());
+      out.writeString(json.asString());
     } else if (json.isNumber()) {
-      out.append(json.numberText());
+      out.writeNumber(json.numberText());
     } else if (json.isBoolean()) {
-      out.append(json.asBoolean());
+      out.writeBoolean(json.asBoolean());
     } else if (json.isObject()) {
-      object(json);
+      out.writeStartObject();
+      json.fields().forEach((name, value) -> write(value, out.writeName(name)));
+      out.writeEndObject();
     } else if (json.isArray()) {
-      array(json);
+      out.writeStartArray();
+      json.asList().forEach(item -> write(item, out));
+      out.writeEndArray();
     } else {
-      out.append("null");
+      out.writeNull();
     }
-  }
-
-  private void object(Json json) {
-    String separator = "";
-    out.append('{');
-    for (Map.Entry<String, Json> field : json.fields().entrySet()) {
-      out.append(separator);
-      string(field.getKey());
-      out.append(':');
-      value(field.getValue());
-      separator = ",";
-    }
-    out.append('}');
-  }
-
-  private void array(Json json) {
-    String separator = "";
-    out.append('[');
-    for (Json item : json.asList()) {
-      out.append(separator);
-      value(item);
-      separator = ",";
-    }
-    out.append(']');
-  }
-
-  private void string(String text) {
-    out.append('"');
-    int written = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      boolean reserved = c < ' ' || c == '"' || c == '\\';
-      if (Character.isHighSurrogate(c) && Character.isSupplementaryCodePoint(text.codePointAt(i))) {
-        i++;
-      } else if (reserved || Character.isSurrogate(c)) {
-        out.append(text, written, i).append(escape(c));
-        written = i + 1;
-      }
-    }
-    out.append(text.substring(written)).append('"');
-  }
-
-  private static String escape(char c) {
-    return switch (c) {
-      case '"' -> "\\\"";
-      case '\\' -> "\\\\";
-      case '\b' -> "\\b";
-      case '\f' -> "\\f";
-      case '\n' -> "\\n";
-      case '\r' -> "\\r";
-      case '\t' -> "\\t";
-      default -> "\\u" + HexFormat.of().toHexDigits(c);
-    };
   }
 }
