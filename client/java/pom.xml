@@ -235,6 +235,7 @@
               <configLocation>google_checks.xml</configLocation>
               <violationSeverity>warning</violationSeverity>
               <includeTestSourceDirectory>true</includeTestSourceDirectory>
+              <excludeGeneratedSources>true</excludeGeneratedSources>
             </configuration>
             <executions>
               <execution>

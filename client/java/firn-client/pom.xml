@@ -18,6 +18,7 @@
     <jackson3.version>3.3.1</jackson3.version>
     <!-- That of Spring Boot 3.5.0. Gradle would take a higher one in place of the platform's. -->
     <httpcore.required>5.3.4</httpcore.required>
+    <jackson2.sources>${project.build.directory}/generated-sources/jackson2</jackson2.sources>
     <opentelemetry.version>1.69.1</opentelemetry.version>
   </properties>
 
@@ -140,6 +141,18 @@
         <version>3.2.0</version>
         <executions>
           <execution>
+            <id>generate-jackson2</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/main/ant/jackson2.xml"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>unpack-libraries</id>
             <phase>generate-resources</phase>
             <goals>
@@ -154,6 +167,21 @@
                   <flattenmapper/>
                 </unzip>
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.9.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>${jackson2.sources}</sources>
             </configuration>
           </execution>
         </executions>

@@ -1,32 +1,25 @@
 package io.github.firndb.codec;
 
+import static io.github.firndb.codec.Jackson3Support.message;
+import static io.github.firndb.codec.Jackson3Support.path;
+
 import io.github.firndb.internal.Libraries;
 import io.github.firndb.json.JsonException;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.module.kotlin.KotlinFeature;
-import tools.jackson.module.kotlin.KotlinModule;
 
 /**
  * A strict codec on Jackson 3. A field that is unknown, missing, null or of another kind is an
@@ -45,22 +38,20 @@ public final class Jackson3Codec implements Codec {
     this.rules = rules;
   }
 
-  /** Returns a codec with its own mapper, and with jackson-module-kotlin if that is present. */
+  /**
+   * Returns a codec with its own mapper, and with jackson-module-kotlin if that is present. Before
+   * Jackson 3, times need jackson-datatype-jsr310, and Optional needs jackson-datatype-jdk8.
+   */
   public static Jackson3Codec create() {
-    // Stores the same bytes as Jackson 2.
-    JsonMapper.Builder mapper =
-        JsonMapper.builder()
-            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .disable(
-                EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING);
+    ObjectMapper mapper = Jackson3Support.newMapper();
     if (Libraries.link(KOTLIN)) {
       try {
-        Kotlin.register(mapper);
+        mapper = Jackson3Support.Kotlin.addTo(mapper);
       } catch (LinkageError unusable) {
         // Java's classes do not need it, and the error for a Kotlin class names it.
       }
     }
-    return create(mapper.build());
+    return create(mapper);
   }
 
   /** Returns a codec with a strict copy of the mapper, which keeps its modules and its naming. */
@@ -68,26 +59,8 @@ public final class Jackson3Codec implements Codec {
     var rules =
         new ClassRules(
             "tools.jackson.module:jackson-module-kotlin",
-            mapper.registeredModules().stream()
-                .anyMatch(module -> module.getClass().getName().equals(KOTLIN)));
-    return new Jackson3Codec(
-        mapper
-            .rebuild()
-            .addModule(new Jackson3Module(rules))
-            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-            .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
-            .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-            .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .build(),
-        rules);
+            Jackson3Support.hasModule(mapper, KOTLIN));
+    return new Jackson3Codec(Jackson3Support.strictCopy(mapper, rules), rules);
   }
 
   @Override
@@ -95,7 +68,7 @@ public final class Jackson3Codec implements Codec {
     try {
       return Jackson3Tokens.write(mapper, value).toBytes();
     } catch (JacksonException e) {
-      throw path(e).failure(e.getOriginalMessage(), e);
+      throw path(e).failure(message(e), e);
     } catch (JsonException e) {
       throw new CodecException("", String.valueOf(e.getMessage()), e);
     }
@@ -118,17 +91,6 @@ public final class Jackson3Codec implements Codec {
     return state;
   }
 
-  /** Is loaded only if the module is present. */
-  private static final class Kotlin {
-    static void register(JsonMapper.Builder mapper) {
-      mapper.addModule(
-          new KotlinModule.Builder()
-              .disable(KotlinFeature.StrictNullChecks) // it refuses a null in List<List<String?>>
-              .disable(KotlinFeature.SingletonSupport)
-              .build());
-    }
-  }
-
   private static final class Skipping extends DeserializationProblemHandler {
     private final SkippedFields skipped;
 
@@ -142,7 +104,8 @@ public final class Jackson3Codec implements Codec {
         JsonParser parser,
         ValueDeserializer<?> deserializer,
         Object owner,
-        String name) {
+        String name)
+        throws JacksonException {
       skipped.add(name, deserializer.getKnownPropertyNames());
       parser.skipChildren();
       return true;
@@ -156,8 +119,6 @@ public final class Jackson3Codec implements Codec {
         throw new CodecException("", "expected " + type.getSimpleName() + ", found null");
       }
       return value;
-    } catch (StreamReadException e) {
-      throw new CodecException("", MALFORMED);
     } catch (InvalidDefinitionException e) {
       throw new IllegalArgumentException(
           "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
@@ -186,16 +147,11 @@ public final class Jackson3Codec implements Codec {
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);
+    } else if (e instanceof StreamReadException || cause instanceof StreamReadException) {
+      return path(e).failure(MALFORMED, null);
     } else if (cause instanceof JsonException || cause instanceof CodecException) {
       return path(e).failure(String.valueOf(cause.getMessage()), null);
     }
-    return path(e).failure(e.getOriginalMessage(), e);
-  }
-
-  private static FieldPath path(JacksonException e) {
-    return new FieldPath(
-        e.getPath().stream()
-            .map(step -> Objects.toString(step.getPropertyName(), String.valueOf(step.getIndex())))
-            .toList());
+    return path(e).failure(message(e), e);
   }
 }

@@ -2,6 +2,8 @@ package io.github.firndb.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import io.github.firndb.codec.Jackson3Support.ContextualReader;
+import io.github.firndb.codec.Jackson3Support.ContextualWriter;
 import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.json.Json;
 import java.time.Instant;
@@ -9,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
@@ -43,9 +47,7 @@ import tools.jackson.databind.type.TypeFactory;
 import tools.jackson.databind.util.StdConverter;
 import tools.jackson.databind.util.TokenBuffer;
 
-/**
- * Applies {@link ClassRules} and {@link Scalars} to Jackson 3. Keep it in step with Jackson2Module.
- */
+/** Applies {@link ClassRules} and {@link Scalars} to Jackson. */
 final class Jackson3Module extends SimpleModule {
   private static final long serialVersionUID = 1;
 
@@ -146,7 +148,7 @@ final class Jackson3Module extends SimpleModule {
     }
   }
 
-  private final class JsonReader extends ValueDeserializer<Json> {
+  private final class JsonReader extends ContextualReader<Json> {
     private final @Nullable Json nullValue;
 
     JsonReader(@Nullable Json nullValue) {
@@ -161,7 +163,8 @@ final class Jackson3Module extends SimpleModule {
     }
 
     @Override
-    public Json deserialize(JsonParser parser, DeserializationContext context) {
+    public Json deserialize(JsonParser parser, DeserializationContext context)
+        throws JacksonException {
       return Jackson3Tokens.read(parser);
     }
 
@@ -198,12 +201,11 @@ final class Jackson3Module extends SimpleModule {
       }
       builder
           .getProperties()
-          .forEachRemaining(
-              property -> {
-                if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
-                  throw rules.outsideCreator(bean.getBeanClass(), property.getName());
-                }
-              });
+          .forEachRemaining(property -> {
+            if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
+              throw rules.outsideCreator(bean.getBeanClass(), property.getName());
+            }
+          });
       return builder;
     }
 
@@ -239,7 +241,8 @@ final class Jackson3Module extends SimpleModule {
       }
       return new KeyDeserializer() {
         @Override
-        public Object deserializeKey(String name, DeserializationContext context) {
+        public Object deserializeKey(String name, DeserializationContext context)
+            throws JacksonException {
           return Scalars.key(name, original.deserializeKey(name, context));
         }
       };
@@ -293,7 +296,8 @@ final class Jackson3Module extends SimpleModule {
 
     @Override
     public Object createFromObjectWith(
-        DeserializationContext context, SettableBeanProperty[] fields, PropertyValueBuffer values) {
+        DeserializationContext context, SettableBeanProperty[] fields, PropertyValueBuffer values)
+        throws JacksonException {
       for (SettableBeanProperty field : fields) {
         boolean isOptional = field.getType().isReferenceType();
         if (field.isRequired() && !isOptional && !values.hasParameter(field)) {
@@ -304,7 +308,7 @@ final class Jackson3Module extends SimpleModule {
     }
   }
 
-  private static final class ExactReader extends ValueDeserializer<Object> {
+  private static final class ExactReader extends ContextualReader<Object> {
     private final Class<?> type;
     private final Function<Json, ?> reader;
     private final ValueDeserializer<?> original;
@@ -317,7 +321,7 @@ final class Jackson3Module extends SimpleModule {
 
     @Override
     public ValueDeserializer<?> createContextual(
-        DeserializationContext context, @Nullable BeanProperty property) {
+        DeserializationContext context, @Nullable BeanProperty property) throws DatabindException {
       return hasFormat(context.getConfig(), property, type)
           ? new FormatReader(
               type,
@@ -328,12 +332,13 @@ final class Jackson3Module extends SimpleModule {
     }
 
     @Override
-    public Object deserialize(JsonParser parser, DeserializationContext context) {
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws JacksonException {
       return reader.apply(Jackson3Tokens.read(parser));
     }
 
     @Override
-    public @Nullable Object getEmptyValue(DeserializationContext context) {
+    public @Nullable Object getEmptyValue(DeserializationContext context) throws DatabindException {
       return original.getEmptyValue(context);
     }
   }
@@ -350,7 +355,8 @@ final class Jackson3Module extends SimpleModule {
     }
 
     @Override
-    public Object deserialize(JsonParser parser, DeserializationContext context) {
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws JacksonException {
       TokenBuffer value = context.bufferAsCopyOfValue(parser);
       Formats.check(Jackson3Tokens.read(value.asParserOnFirstToken(context)), type, format);
       return original.deserialize(value.asParserOnFirstToken(context), context);
@@ -362,8 +368,9 @@ final class Jackson3Module extends SimpleModule {
    * double, and convert a string.
    */
   private static final class WrapperReader extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1;
 
-    private final ValueInstantiator creator;
+    private final transient ValueInstantiator creator;
 
     WrapperReader(ValueDeserializer<?> original, ValueInstantiator creator) {
       super(original);
@@ -384,7 +391,8 @@ final class Jackson3Module extends SimpleModule {
     }
 
     @Override
-    public Object deserialize(JsonParser parser, DeserializationContext context) {
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws JacksonException {
       if (parser.currentToken().isNumeric() && creator.canCreateFromBigDecimal()) {
         return creator.createFromBigDecimal(context, parser.getDecimalValue());
       }
@@ -425,7 +433,7 @@ final class Jackson3Module extends SimpleModule {
   }
 
   /** Writes a Json or an Instant as {@link Json#of} does. */
-  private static final class ExactWriter extends ValueSerializer<Object> {
+  private static final class ExactWriter extends ContextualWriter<Object> {
     private final @Nullable ValueSerializer<?> original;
 
     ExactWriter(@Nullable ValueSerializer<?> original) {
@@ -434,14 +442,15 @@ final class Jackson3Module extends SimpleModule {
 
     @Override
     public ValueSerializer<?> createContextual(
-        SerializationContext context, @Nullable BeanProperty property) {
+        SerializationContext context, @Nullable BeanProperty property) throws DatabindException {
       return original != null && hasFormat(context.getConfig(), property, Instant.class)
           ? context.handleSecondaryContextualization(original, property)
           : this;
     }
 
     @Override
-    public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+    public void serialize(Object value, JsonGenerator generator, SerializationContext context)
+        throws JacksonException {
       generator.writeEmbeddedObject(Json.of(value));
     }
   }

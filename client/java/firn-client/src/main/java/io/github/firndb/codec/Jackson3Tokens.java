@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -29,7 +30,7 @@ final class Jackson3Tokens {
 
   private Jackson3Tokens() {}
 
-  static Json write(ObjectMapper mapper, Object value) {
+  static Json write(ObjectMapper mapper, Object value) throws JacksonException {
     TokenBuffer tokens = TokenBuffer.forGeneration();
     mapper.writeValue(new MarkingGenerator(tokens, mapper), value);
     try (JsonParser parser = tokens.asParser()) {
@@ -39,7 +40,7 @@ final class Jackson3Tokens {
   }
 
   /** Reads the value that starts at the current token. */
-  static Json read(JsonParser parser) {
+  static Json read(JsonParser parser) throws JacksonException {
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(parser);
       case START_ARRAY -> array(parser);
@@ -52,7 +53,7 @@ final class Jackson3Tokens {
     };
   }
 
-  private static Json object(JsonParser parser) {
+  private static Json object(JsonParser parser) throws JacksonException {
     Map<String, Json> fields = new LinkedHashMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
@@ -66,7 +67,7 @@ final class Jackson3Tokens {
     return Json.of(fields);
   }
 
-  private static Json array(JsonParser parser) {
+  private static Json array(JsonParser parser) throws JacksonException {
     Collection<Json> items = new ArrayList<>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       if (isMarker(parser)) {
@@ -78,7 +79,7 @@ final class Jackson3Tokens {
     return Json.of(items);
   }
 
-  private static boolean isMarker(JsonParser parser) {
+  private static boolean isMarker(JsonParser parser) throws JacksonException {
     return parser.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)
         && parser.getEmbeddedObject() instanceof Marker;
   }
@@ -106,13 +107,13 @@ final class Jackson3Tokens {
     }
 
     @Override
-    public JsonGenerator writePOJO(@Nullable Object value) {
+    public JsonGenerator writePOJO(@Nullable Object value) throws JacksonException {
       mapper.writeValue(this, value);
       return this;
     }
 
     @Override
-    public JsonGenerator writeStartArray(@Nullable Object value) {
+    public JsonGenerator writeStartArray(@Nullable Object value) throws JacksonException {
       delegate.writeStartArray(value);
       if (Ordering.isSetToSort(value)) {
         delegate.writeEmbeddedObject(Marker.UNORDERED);
@@ -121,12 +122,13 @@ final class Jackson3Tokens {
     }
 
     @Override
-    public JsonGenerator writeStartArray(@Nullable Object value, int size) {
-      return writeStartArray(value);
+    public JsonGenerator writeStartArray(@Nullable Object value, int size) throws JacksonException {
+      writeStartArray(value);
+      return this;
     }
 
     @Override
-    public JsonGenerator writeStartObject(@Nullable Object value) {
+    public JsonGenerator writeStartObject(@Nullable Object value) throws JacksonException {
       delegate.writeStartObject(value);
       if (Ordering.isMapToSort(value)) {
         delegate.writeName("");
@@ -136,8 +138,10 @@ final class Jackson3Tokens {
     }
 
     @Override
-    public JsonGenerator writeStartObject(@Nullable Object value, int size) {
-      return writeStartObject(value);
+    public JsonGenerator writeStartObject(@Nullable Object value, int size)
+        throws JacksonException {
+      writeStartObject(value);
+      return this;
     }
   }
 }

@@ -11,12 +11,18 @@ import io.github.firndb.internal.shaded.jackson.json.JsonFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Json} from the tokens of the client's own copy of jackson-core. */
 final class Parser {
   private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
+  /** Also matches an escaped backslash, so that its second half starts no escape. */
+  private static final Pattern ESCAPED_SURROGATE =
+      Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
 
   /** Whatever a node has stored must be readable, so only the depth is limited. */
   private static final JsonFactory JACKSON =
@@ -33,10 +39,7 @@ final class Parser {
 
   private Parser() {}
 
-  /**
-   * Jackson's parser of bytes would guess the encoding, accept malformed UTF-8, and refuse the
-   * escape of an unpaired surrogate in a name.
-   */
+  /** Jackson's parser of bytes would guess the encoding, and accept some malformed UTF-8. */
   static Json parse(byte[] utf8) {
     String text = new String(utf8, UTF_8);
     if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
@@ -50,7 +53,8 @@ final class Parser {
   }
 
   static Json parse(String text) {
-    try (JsonParser parser = JACKSON.createParser(ObjectReadContext.empty(), text)) {
+    try (JsonParser parser =
+        JACKSON.createParser(ObjectReadContext.empty(), withRawSurrogates(text))) {
       Json value = value(parser, parser.nextToken(), 0);
       if (parser.nextToken() != null) {
         throw invalid(parser.currentTokenLocation().getCharOffset());
@@ -60,6 +64,19 @@ final class Parser {
       // Its message quotes the text, which may be personal data.
       throw invalid(e.getLocation().getCharOffset());
     }
+  }
+
+  /** Jackson refuses an unpaired surrogate in a name if it is escaped, but a node stores it. */
+  private static String withRawSurrogates(String text) {
+    if (!text.contains("\\ud") && !text.contains("\\uD")) {
+      return text;
+    }
+    return ESCAPED_SURROGATE
+        .matcher(text)
+        .replaceAll(escape ->
+            escape.group(1) == null
+                ? "$0"
+                : Character.toString(HexFormat.fromHexDigits(escape.group(1))));
   }
 
   private static Json value(JsonParser parser, @Nullable JsonToken token, int depth) {

@@ -466,6 +466,14 @@ abstract class CodecContract {
     assertRefused(text, name, value, Nested.class);
   }
 
+  @Test
+  void saysWhereDataIsMalformed() {
+    assertThatThrownBy(() -> decode("{'notes':[['a' secret]]}", Order.class))
+        .hasMessageStartingWith("/notes/0")
+        .hasMessageEndingWith("the data is not JSON, or repeats a field")
+        .hasNoCause();
+  }
+
   private void assertRefused(String valid, String name, String value, Class<?> type) {
     Json data = Json.parse(bytes(valid)).toBuilder().put(name, Json.parse(bytes(value))).build();
     assertThatThrownBy(() -> codec.decode(data.toBytes(), type), "%s: %s", name, value)
