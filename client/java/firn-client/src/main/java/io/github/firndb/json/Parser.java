@@ -1,12 +1,14 @@
 package io.github.firndb.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.github.firndb.internal.shaded.jackson.JacksonException;
 import io.github.firndb.internal.shaded.jackson.JsonParser;
 import io.github.firndb.internal.shaded.jackson.JsonToken;
 import io.github.firndb.internal.shaded.jackson.ObjectReadContext;
 import io.github.firndb.internal.shaded.jackson.StreamReadConstraints;
+import io.github.firndb.internal.shaded.jackson.TokenStreamLocation;
 import io.github.firndb.internal.shaded.jackson.json.JsonFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -27,6 +29,7 @@ final class Parser {
   /** Whatever a node has stored must be readable, so only the depth is limited. */
   private static final JsonFactory JACKSON =
       JsonFactory.builder()
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
           .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -39,44 +42,57 @@ final class Parser {
 
   private Parser() {}
 
-  /** Jackson's parser of bytes would guess the encoding, and accept some malformed UTF-8. */
   static Json parse(byte[] utf8) {
-    String text = new String(utf8, UTF_8);
-    if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-      try {
-        UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
-      } catch (CharacterCodingException e) {
-        throw new JsonException("invalid JSON: the bytes are not UTF-8", e);
-      }
-    }
-    return parse(text);
+    String text = decode(utf8);
+    // Bytes are faster to parse than text, but cannot hold a raw surrogate.
+    return mayEscapeSurrogate(text)
+        ? parse(text)
+        : document(JACKSON.createParser(ObjectReadContext.empty(), utf8));
   }
 
   static Json parse(String text) {
-    try (JsonParser parser =
-        JACKSON.createParser(ObjectReadContext.empty(), withRawSurrogates(text))) {
-      Json value = value(parser, parser.nextToken(), 0);
-      if (parser.nextToken() != null) {
-        throw invalid(parser.currentTokenLocation().getCharOffset());
-      }
-      return value;
-    } catch (JacksonException e) {
-      // Its message quotes the text, which may be personal data.
-      throw invalid(e.getLocation().getCharOffset());
+    String raw = mayEscapeSurrogate(text) ? withRawSurrogates(text) : text;
+    return document(JACKSON.createParser(ObjectReadContext.empty(), raw));
+  }
+
+  /** Jackson would accept some malformed UTF-8, such as overlong forms. */
+  private static String decode(byte[] utf8) {
+    String text = new String(utf8, UTF_8);
+    if (text.indexOf(REPLACEMENT_CHARACTER) < 0) {
+      return text;
     }
+    try {
+      return UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
+    } catch (CharacterCodingException e) {
+      throw new JsonException("invalid JSON: the bytes are not UTF-8", e);
+    }
+  }
+
+  private static boolean mayEscapeSurrogate(String text) {
+    return text.indexOf('\\') >= 0 && (text.contains("\\ud") || text.contains("\\uD"));
   }
 
   /** Jackson refuses an unpaired surrogate in a name if it is escaped, but a node stores it. */
   private static String withRawSurrogates(String text) {
-    if (!text.contains("\\ud") && !text.contains("\\uD")) {
-      return text;
-    }
     return ESCAPED_SURROGATE
         .matcher(text)
         .replaceAll(escape ->
             escape.group(1) == null
                 ? "$0"
                 : Character.toString(HexFormat.fromHexDigits(escape.group(1))));
+  }
+
+  private static Json document(JsonParser parser) {
+    try (parser) {
+      Json value = value(parser, parser.nextToken(), 0);
+      if (parser.nextToken() != null) {
+        throw invalid(parser.currentTokenLocation());
+      }
+      return value;
+    } catch (JacksonException e) {
+      // Its message quotes the text, which may be personal data.
+      throw invalid(requireNonNullElse(e.getLocation(), parser.currentLocation()));
+    }
   }
 
   private static Json value(JsonParser parser, @Nullable JsonToken token, int depth) {
@@ -87,7 +103,7 @@ final class Parser {
       case VALUE_NULL -> Json.NULL;
       case START_OBJECT -> object(parser, depth + 1);
       case START_ARRAY -> array(parser, depth + 1);
-      case null, default -> throw invalid(parser.currentLocation().getCharOffset());
+      case null, default -> throw invalid(parser.currentLocation());
     };
   }
 
@@ -109,7 +125,8 @@ final class Parser {
     return Json.wrap(items);
   }
 
-  private static JsonException invalid(long offset) {
-    return new JsonException("invalid JSON at character " + (offset + 1));
+  private static JsonException invalid(TokenStreamLocation at) {
+    return new JsonException(
+        "invalid JSON near line " + at.getLineNr() + ", column " + at.getColumnNr());
   }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,38 @@ class ParserTest {
   }
 
   @Test
+  void readsEscapesOfUnpairedSurrogatesInNames() {
+    String text = "{\"\\ud83d\":1,\"\\ude00x\":2,\"\\\\ud83d\":3}";
+    assertThat(Json.parse(text.getBytes(UTF_8))).hasToString(text);
+    assertThat(Json.parse("{\"\\uD83D\":1}")).hasToString("{\"\\ud83d\":1}");
+  }
+
+  @Test
+  void readsWhatJacksonsDefaultLimitsRefuse() {
+    String longName = "{\"" + "n".repeat(100_000) + "\":1}";
+    // "Ab" and "BA" have the same hash in Jackson's table of names.
+    String collisions =
+        IntStream.range(1024, 2048)
+            .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Ab").replace("1", "BA"))
+            .collect(Collectors.joining("\":1,\"", "{\"", "\":1}"));
+    for (String text : List.of(longName, collisions)) {
+      assertThat(Json.parse(text)).hasToString(text).isEqualTo(Json.parse(text.getBytes(UTF_8)));
+    }
+  }
+
+  @Test
+  void errorsDoNotQuoteTheText() {
+    assertThatThrownBy(() -> Json.parse("[\nsecret]"))
+        .hasMessageMatching("invalid JSON near line 2, column \\d")
+        .hasNoCause();
+  }
+
+  @Test
+  void shipsTheNoticeOfItsJackson() {
+    assertThat(Json.class.getResource("/META-INF/licenses/jackson-core/NOTICE")).isNotNull();
+  }
+
+  @Test
   void objectsOfAnySizeBehaveLikeLinkedHashMap() {
     Random random = new Random(Long.getLong("firn.seed", 1));
     Map<String, Json> expected = new LinkedHashMap<>();
@@ -114,7 +147,8 @@ class ParserTest {
         List.of("", " ", "{} x", "1 2", "[1,]", "01", "1e++2", "1e-+2", "NaN", "{a:1}")) {
       assertThatThrownBy(() -> Json.parse(text), text).isInstanceOf(JsonException.class);
     }
-    for (String hex : List.of("22c32822", "22c08022", "22eda08022", "22ff22", "31002000")) {
+    for (String hex :
+        List.of("22c32822", "22c08022", "22eda08022", "22ff22", "31002000", "efbbbf31")) {
       assertThatThrownBy(() -> Json.parse(HexFormat.of().parseHex(hex)), hex)
           .isInstanceOf(JsonException.class);
     }
