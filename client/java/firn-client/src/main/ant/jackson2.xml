@@ -27,6 +27,15 @@
           <replacestring from="ValueDeserializer" to="JsonDeserializer"/>
           <replacestring from="ValueSerializer" to="JsonSerializer"/>
 
+          <!-- The mapper and its features -->
+          <replacestring from=".rebuild()" to=".copy()"/>
+          <replacestring from=".addModule(" to=".registerModule("/>
+          <replacestring from=".build()" to=""/>
+          <replacestring from="(DateTimeFeature." to="(SerializationFeature."/>
+          <replacestring from="(EnumFeature." to="(DeserializationFeature."/>
+          <replacestring from="(StreamReadFeature." to="(JsonParser.Feature."/>
+          <replaceregex pattern="import .*DateTimeFeature;" replace=""/>
+
           <!-- Methods -->
           <replacestring from="getString()" to="getText()"/>
           <replacestring from="writeName(" to="writeFieldName("/>

@@ -1,13 +1,9 @@
 package io.github.firndb.codec;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.module.kotlin.KotlinFeature;
@@ -36,24 +32,6 @@ final class Jackson2Support {
 
   static boolean hasModule(ObjectMapper mapper, String className) {
     return mapper.getRegisteredModuleIds().contains(className);
-  }
-
-  static ObjectMapper strictCopy(ObjectMapper mapper, ClassRules rules) {
-    return mapper
-        .copy()
-        .registerModule(new Jackson2Module(rules))
-        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-        .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-        .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-        .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-        .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
-        .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-        .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-        .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
   }
 
   static FieldPath path(IOException e) {

@@ -2,16 +2,11 @@ package io.github.firndb.codec;
 
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.module.kotlin.KotlinFeature;
 import tools.jackson.module.kotlin.KotlinModule;
@@ -38,25 +33,6 @@ final class Jackson3Support {
   static boolean hasModule(ObjectMapper mapper, String className) {
     return mapper.registeredModules().stream()
         .anyMatch(module -> module.getClass().getName().equals(className));
-  }
-
-  static ObjectMapper strictCopy(ObjectMapper mapper, ClassRules rules) {
-    return mapper
-        .rebuild()
-        .addModule(new Jackson3Module(rules))
-        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-        .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
-        .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-        .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
-        .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-        .build();
   }
 
   static FieldPath path(JacksonException e) {
