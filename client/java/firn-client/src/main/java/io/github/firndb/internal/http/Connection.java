@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that the calling thread writes and reads itself. The JDK's HttpClient hands each
- * response from one thread to another, and needs several times the processor time for a call.
+ * A socket that the calling thread writes and reads itself. With Apache HttpClient 5.7, a lone
+ * append takes about 1.4 times the processor time, and with the JDK's HttpClient about 5 times.
+ * Apache's documented sockets also miss a platform thread's interrupt, and take 1 ms to probe.
  *
  * <p>A blocked thread is freed by closing the socket. The {@link Watchdog} does so at a deadline, a
  * {@link Cancellation} when it is cancelled, and the channel itself at an interrupt.
