@@ -199,7 +199,7 @@ func (p *Place) writeManifest(m *Manifest) error {
 		return err
 	}
 	draft := p.path(unfinishedDir, "manifest")
-	if err := p.write(draft, m.append(nil)); err != nil {
+	if err := diskfs.Write(p.fs, draft, m.append(nil)); err != nil {
 		return err
 	}
 	if err := p.fs.Rename(draft, p.path(manifestsDir, m.Name)); err != nil {

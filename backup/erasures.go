@@ -202,7 +202,7 @@ func (p *Place) writeErasures(list *erasureList) error {
 		return err
 	}
 	draft := p.path(unfinishedDir, erasuresFile)
-	if err := p.write(draft, text); err != nil {
+	if err := diskfs.Write(p.fs, draft, text); err != nil {
 		return err
 	}
 	if err := p.fs.Rename(draft, p.path(erasuresFile)); err != nil {

@@ -12,12 +12,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/internal/testing/strictfs"
 )
 
 // A cluster that was restored without the list knows fewer erasures than the place.
 func TestErasuresOutliveBackups(t *testing.T) {
 	s, fs := newStore(t), vfs.NewCrashableMem()
-	place, err := backup.Create(fs, "place")
+	place, err := backup.Create(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/internal/testing/strictfs"
 )
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -67,7 +68,7 @@ func (s *store) image(held map[backup.Sum]int64) []byte {
 
 // take takes a backup of an image that image makes.
 func take(t *testing.T, fs vfs.FS, image func(held map[backup.Sum]int64) []byte) (*backup.Manifest, *backup.Taking, error) {
-	place, err := backup.Create(fs, "place")
+	place, err := backup.Create(strictfs.Wrap(fs), "place")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -84,7 +85,7 @@ func take(t *testing.T, fs vfs.FS, image func(held map[backup.Sum]int64) []byte)
 // names.
 func sound(t *testing.T, fs vfs.FS) (names []string) {
 	t.Helper()
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}

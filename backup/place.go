@@ -85,13 +85,10 @@ func Create(fs vfs.FS, dir string) (*Place, error) {
 	if err := diskfs.SyncDir(fs, dir); err != nil {
 		return nil, err
 	}
-	if err := p.write(p.path(placeFile+".new"), []byte("{\"format\":1}\n")); err != nil {
+	if err := diskfs.Replace(fs, dir, placeFile, []byte("{\"format\":1}\n")); err != nil {
 		return nil, err
 	}
-	if err := fs.Rename(p.path(placeFile+".new"), p.path(placeFile)); err != nil {
-		return nil, err
-	}
-	return p, errors.Join(diskfs.SyncDir(fs, dir), diskfs.SyncDir(fs, fs.PathDir(dir)))
+	return p, diskfs.SyncDir(fs, fs.PathDir(dir))
 }
 
 func (p *Place) path(names ...string) string {
@@ -105,19 +102,6 @@ func (p *Place) read(path string) ([]byte, error) {
 	}
 	defer f.Close()
 	return io.ReadAll(f)
-}
-
-// write writes and syncs a new file.
-func (p *Place) write(path string, b []byte) error {
-	f, err := p.fs.Create(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	if err == nil {
-		err = f.Sync()
-	}
-	return errors.Join(err, f.Close())
 }
 
 // lock keeps other processes out while a backup is taken or removed.

@@ -19,6 +19,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
@@ -59,7 +60,7 @@ func TestTakeSharesFiles(t *testing.T) {
 	if third.Position != head || !third.Time.Equal(at) || third.Chain != chain || first.Position != 40 {
 		t.Errorf("the backups are of position %d and %d (%v, chain %016x), the store is at %d (%v, %016x)", first.Position, third.Position, third.Time, third.Chain, head, at, chain)
 	}
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +91,7 @@ func TestKeep(t *testing.T) {
 		}
 		s.fill(60)
 	}
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -222,7 +223,7 @@ func TestTakeRefusesWhatIsNotWhole(t *testing.T) {
 
 	// Left out is only what the receiver has named.
 	held := s.image(map[backup.Sum]int64{})
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -277,7 +278,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 		t.Fatal("the second backup has no file of its own")
 		return backup.File{}
 	}()
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -341,7 +342,7 @@ func contents(t *testing.T, fs vfs.FS, path string) []byte {
 // Other directories are left alone, and other clusters' backups.
 func TestPlaceRefuses(t *testing.T) {
 	s, fs := newStore(t), vfs.NewMem()
-	if _, err := backup.Open(fs, "place"); !errors.Is(err, firn.ErrNotFound) {
+	if _, err := backup.Open(strictfs.Wrap(fs), "place"); !errors.Is(err, firn.ErrNotFound) {
 		t.Errorf("no directory: %v", err)
 	}
 	if err := fs.MkdirAll("other/photos", 0o755); err != nil {
@@ -357,7 +358,7 @@ func TestPlaceRefuses(t *testing.T) {
 	if _, _, err := take(t, fs, stranger.image); !errors.Is(err, firn.ErrInvalid) {
 		t.Errorf("another cluster's backup: %v", err)
 	}
-	place, err := backup.Open(fs, "place")
+	place, err := backup.Open(strictfs.Wrap(fs), "place")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
@@ -77,7 +78,7 @@ func randomID(rng *rand.Rand) (id firn.ID) {
 
 func openOn(t *testing.T, fs vfs.FS, settings engine.Settings) *engine.Engine {
 	t.Helper()
-	e, err := engine.Open("e", engine.Options{FS: fs, CacheBytes: 1 << 20, Settings: settings})
+	e, err := engine.Open("e", engine.Options{FS: strictfs.Wrap(fs), CacheBytes: 1 << 20, Settings: settings})
 	if err != nil {
 		t.Fatal(err)
 	}

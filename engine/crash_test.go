@@ -24,13 +24,14 @@ import (
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/storetest"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func openSmallLayers(t *testing.T, fs vfs.FS, layerEvents int, readOnly bool) *engine.Engine {
 	t.Helper()
 	e, err := engine.Open("e", engine.Options{
-		FS: fs, ReadOnly: readOnly, CacheBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler), Settings: engine.Settings{LayerEvents: layerEvents},
+		FS: strictfs.Wrap(fs), ReadOnly: readOnly, CacheBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler), Settings: engine.Settings{LayerEvents: layerEvents},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,8 @@ import (
 	"errors"
 	"io"
 	"net"
-	"syscall"
+
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // keptConnections is the number of idle connections that are kept to each node.
@@ -26,10 +27,10 @@ func hasEnded(err error) bool {
 	if decoding, ok := err.(interface{ Cause() error }); ok {
 		err = decoding.Cause()
 	}
-	for _, end := range []error{io.EOF, io.ErrUnexpectedEOF, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
+	for _, end := range []error{io.EOF, io.ErrUnexpectedEOF, net.ErrClosed} {
 		if errors.Is(err, end) {
 			return true
 		}
 	}
-	return false
+	return syserr.Is(err, syserr.Reset) || syserr.Is(err, syserr.BrokenPipe)
 }

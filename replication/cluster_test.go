@@ -22,6 +22,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/replication/peer/peertest"
@@ -153,7 +154,7 @@ func (s *seat) tryStart(bootstrap []replication.Server) error {
 		defer s.mu.Unlock()
 		s.fatal = err
 	}
-	log, err := raftlog.Open("raft", raftlog.Options{FS: errorfs.Wrap(s.fs, errorfs.InjectorFunc(s.refuse)), OnFatal: fatal, SegmentBytes: 256 << 10})
+	log, err := raftlog.Open("raft", raftlog.Options{FS: strictfs.Wrap(errorfs.Wrap(s.fs, errorfs.InjectorFunc(s.refuse))), OnFatal: fatal, SegmentBytes: 256 << 10})
 	if err != nil {
 		return err
 	}

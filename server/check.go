@@ -41,7 +41,7 @@ func Check(c Config) (_ Config, warnings []string, err error) {
 	}
 	entries, err := os.ReadDir(c.Dir)
 	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0
-	if errors.Is(err, syscall.ENOTDIR) {
+	if _, cause := os.Stat(c.Dir); errors.Is(err, syscall.ENOTDIR) && !errors.Is(cause, fs.ErrNotExist) { // on Windows, a missing parent is ENOTDIR too
 		return c, nil, firn.Errorf(firn.ErrInvalid, "the data directory %s is a file; use a directory", c.Dir)
 	}
 	if err := (&dataDir{fs: diskfs.Private, path: c.Dir}).checkFinished(); err != nil {

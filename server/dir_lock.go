@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/owner"
 )
 
@@ -38,7 +39,7 @@ func (d *dataDir) hold(advice string) (*dirLock, error) {
 	}
 	var err error
 	l.Closer, err = d.fs.Lock(d.sub(lockFile))
-	if failure, ok := errors.AsType[*os.PathError](err); ok && errors.Is(failure, os.ErrPermission) {
+	if errors.Is(err, os.ErrPermission) && !diskfs.IsHeld(err) {
 		return nil, firn.Errorf(firn.ErrUnavailable, "%v", owner.Denied(d.path, d.path))
 	}
 	if err != nil {

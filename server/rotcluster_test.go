@@ -20,6 +20,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/replication/peer/peertest"
@@ -139,7 +140,7 @@ func (s *rotSeat) start() {
 		config.Bootstrap = append(config.Bootstrap, Member{other.id, other.id + ":7410"})
 	}
 	host := s.c.sim.Host(s.id)
-	n, err := start(config, Surroundings{FS: s.fs, Peers: host, Clients: host, Store: engine.Settings{LayerEvents: 60}, LogFile: 64 << 10})
+	n, err := start(config, Surroundings{FS: strictfs.Wrap(s.fs), Peers: host, Clients: host, Store: engine.Settings{LayerEvents: 60}, LogFile: 64 << 10})
 	if err != nil {
 		s.c.t.Fatalf("%s does not start: %v", s.id, err)
 	}

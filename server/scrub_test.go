@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
@@ -88,7 +89,7 @@ func scrubbingAt(t testing.TB, fs vfs.FS, rate uint64) (*Node, *lines) {
 		CacheBytes: 16 << 20, Logger: slog.New(slog.NewTextHandler(log, nil)), Heartbeat: time.Second,
 		Scrub: Scrub{Rate: rate, First: time.Hour},
 	}
-	n, err := start(c, Surroundings{FS: fs, Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}, LogFile: 1 << 20})
+	n, err := start(c, Surroundings{FS: strictfs.Wrap(fs), Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}, LogFile: 1 << 20})
 	if err == nil {
 		err = n.awaitReady(t.Context())
 	}

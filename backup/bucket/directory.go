@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 const (
@@ -69,7 +70,7 @@ func (d *directory) failed(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
+	case errors.Is(err, fs.ErrPermission), syserr.Is(err, syserr.ReadOnly):
 		return firn.Errorf(firn.ErrForbidden, "%s: %v; the user who runs Firn needs read and write permission there", d, err)
 	}
 	return firn.Errorf(firn.ErrUnavailable, "%s: %v", d, err)

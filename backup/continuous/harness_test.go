@@ -26,6 +26,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/restore"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
@@ -171,6 +172,9 @@ func (c *cluster) run(i int) {
 	s := server.Surroundings{
 		FS: c.disks[i], Peers: host, Clients: host, Bucket: c.buckets[i], Now: c.now, Elapsed: c.elapsed,
 		Store: engine.Settings{LayerEvents: 40}, LogFile: 256 << 10, Knows: c.version,
+	}
+	if s.FS != nil {
+		s.FS = strictfs.Wrap(s.FS)
 	}
 	if c.archives {
 		s.Store.Window = 20

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"syscall"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // The exit statuses. Scripts rely on the numbers.
@@ -75,7 +75,7 @@ func statusOf(err error) int {
 }
 
 func isReaderGone(err error) bool {
-	return errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe)
+	return syserr.Is(err, syserr.BrokenPipe) || errors.Is(err, io.ErrClosedPipe)
 }
 
 // finish reports the error of a command and returns the exit status. A reader

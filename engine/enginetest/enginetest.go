@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/subscription"
+	"github.com/firndb/firn/internal/testing/strictfs"
 )
 
 // Dir is where the store lies on its disk.
@@ -81,7 +82,7 @@ func (s *Store) FS() *vfs.MemFS {
 
 func (s *Store) options() engine.Options {
 	o := engine.Options{
-		FS: s.fs, CacheBytes: s.o.CacheBytes, Settings: s.o.Settings,
+		FS: strictfs.Wrap(s.fs), CacheBytes: s.o.CacheBytes, Settings: s.o.Settings,
 		Logger:  slog.New(slog.NewTextHandler(io.Discard, nil)),
 		OnFatal: func(err error) { s.t.Errorf("the engine gave up: %v", err) },
 	}

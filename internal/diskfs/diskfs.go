@@ -9,6 +9,8 @@ import (
 	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // SyncDir makes durable which files a directory holds.
@@ -54,6 +56,13 @@ func MakeDir(fs vfs.FS, name string) error {
 // is missing or unreadable or has another length, options that nobody has
 // written so.
 func Refused(err error) bool {
-	var number syscall.Errno
-	return errors.As(err, &number) && number != syscall.EIO && number != syscall.ENOENT || errors.Is(err, os.ErrPermission)
+	number, isSystem := errors.AsType[syscall.Errno](err)
+	isDamage := syserr.Is(number, syserr.Unreadable) || errors.Is(number, os.ErrNotExist)
+	return isSystem && !isDamage || errors.Is(err, os.ErrPermission)
+}
+
+// IsHeld reports whether the error of a Lock means that this or another process has the lock.
+func IsHeld(err error) bool {
+	_, cannotOpen := errors.AsType[*os.PathError](err)
+	return !cannotOpen && syserr.Is(err, syserr.Locked) || err.Error() == "lock held by current process" // Pebble gives it no type
 }

@@ -2,10 +2,7 @@ package proof
 
 import (
 	"bytes"
-	"errors"
 	"io"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/internal/diskfs"
 )
@@ -43,14 +40,7 @@ const fileBytesMax = tileWidth << 17
 
 // writeFile writes and syncs a file, but not its name. A vfs.File may change data.
 func (d Directory) writeFile(name string, data []byte) error {
-	f, err := d.FS.Create(d.file(name), vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	if _, err = f.Write(data); err == nil {
-		err = f.Sync()
-	}
-	return errors.Join(err, f.Close())
+	return diskfs.Write(d.FS, d.file(name), data)
 }
 
 // replaceFile changes a file atomically and durably. The caller has the lock.

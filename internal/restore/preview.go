@@ -76,7 +76,7 @@ func (p *Plan) preview(ctx context.Context) (found server.RestorePreview, err er
 		if dir, err = os.MkdirTemp("", "firn-dry-run-*"); err != nil {
 			return found, errNoTempDir
 		}
-		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+		defer func() { err = errors.Join(err, diskfs.Private.RemoveAll(dir)) }()
 	}
 	err = backup.Mount(ctx, p.storage, p.Base, disk, engine.DataDir(disk, dir), func(mounted vfs.FS) (err error) {
 		found, err = server.PreviewRestore(ctx, mounted, dir, o)

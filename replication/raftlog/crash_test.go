@@ -63,7 +63,7 @@ func TestCrashAtEverySync(t *testing.T) {
 			}()
 			crashes := crashRun(t, seed, *stepsFlag)
 			for _, c := range crashes {
-				l, err := Open(dir, Options{FS: c.fs, OnFatal: func(err error) { t.Error(err) }})
+				l, err := openStrict(dir, Options{FS: c.fs, OnFatal: func(err error) { t.Error(err) }})
 				if err != nil {
 					t.Fatalf("crash during %s: %v", c.step, err)
 				}
@@ -97,7 +97,7 @@ func crashRun(t *testing.T, seed uint64, steps int) (crashes []crash) {
 	}})
 	// Small segments, so that they are changed and written over.
 	opts := Options{FS: fs, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10}
-	l, err := Open(dir, opts)
+	l, err := openStrict(dir, opts)
 	must(t, err)
 	w := &walk{t: t, rng: rand.New(rand.NewPCG(seed, 2)), log: l, model: model{entries: map[uint64]string{}, stable: map[string]string{}}}
 	for range steps {
@@ -112,7 +112,7 @@ func crashRun(t *testing.T, seed uint64, steps int) (crashes []crash) {
 		w.model = expected
 		if strings.HasPrefix(step, "reopen") {
 			must(t, w.log.Close())
-			w.log, err = Open(dir, opts)
+			w.log, err = openStrict(dir, opts)
 			must(t, err)
 		}
 		if got := contents(t, w.log); got != w.model.String() {

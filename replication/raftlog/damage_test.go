@@ -19,7 +19,7 @@ import (
 // that one holds, and nothing more.
 func TestFlippedBits(t *testing.T) {
 	disk := vfs.NewCrashableMem()
-	l, err := Open(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 32 << 10})
+	l, err := openStrict(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 32 << 10})
 	must(t, err)
 	var before string // what the log held before the last frame
 	for index := uint64(1); index <= 300; index++ {
@@ -86,7 +86,7 @@ func TestFlippedBits(t *testing.T) {
 // whole opens a log and reads all of it.
 func whole(t *testing.T, fs vfs.FS) (string, error) {
 	t.Helper()
-	l, err := Open(dir, Options{FS: fs, OnFatal: func(error) {}})
+	l, err := openStrict(dir, Options{FS: fs, OnFatal: func(error) {}})
 	if err != nil {
 		return "", err
 	}
@@ -150,14 +150,14 @@ func TestDamageIsNamed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := vfs.NewMem()
-			l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
+			l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
 			must(t, err)
 			must(t, l.StoreLogs(entries(1, 10, 1)))
 			must(t, l.begin())
 			must(t, l.change(func(f *frame) error { c.damage(f); return nil }, func() {}))
 			l.end()
 			must(t, l.Close())
-			_, err = Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error("OnFatal:", err) }})
+			_, err = openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error("OnFatal:", err) }})
 			if !errors.Is(err, c.kind) || !strings.Contains(fmt.Sprint(err), c.words) {
 				t.Errorf("%v, want %v with the words %q", err, c.kind, c.words)
 			}
@@ -168,13 +168,13 @@ func TestDamageIsNamed(t *testing.T) {
 // A file that is missing is missed, whichever it is; one that was let go is not.
 func TestMissingFiles(t *testing.T) {
 	disk := vfs.NewCrashableMem()
-	l, err := Open(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
+	l, err := openStrict(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
 	must(t, err)
 	for index := uint64(1); index <= 200; index++ {
 		must(t, l.StoreLogs(entries(index, index, 1)))
 		if index%50 == 0 { // a segment a process
 			must(t, l.Close())
-			l, err = Open(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
+			l, err = openStrict(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
 			must(t, err)
 		}
 	}
@@ -211,7 +211,7 @@ func spoil(t *testing.T, l *Log, index uint64) {
 // then on the log answers nothing: it does not vote.
 func TestDamageWhileOpen(t *testing.T) {
 	fatal := make(chan error, 1)
-	l, err := Open(dir, Options{FS: vfs.NewMem(), OnFatal: func(err error) { fatal <- err }, CacheBytes: 1})
+	l, err := openStrict(dir, Options{FS: vfs.NewMem(), OnFatal: func(err error) { fatal <- err }, CacheBytes: 1})
 	must(t, err)
 	must(t, l.StoreLogs(entries(1, 10, 1)))
 	spoil(t, l, 5)
@@ -237,11 +237,11 @@ func TestDamageWhileOpen(t *testing.T) {
 // Scrubbing reads what nobody reads any more, and ends a log that is damaged.
 func TestScrub(t *testing.T) {
 	fs, fatal := vfs.NewMem(), make(chan error, 1)
-	l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { fatal <- err }})
+	l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { fatal <- err }})
 	must(t, err)
 	must(t, l.StoreLogs(entries(1, 100, 1)))
 	must(t, l.Close())
-	l, err = Open(dir, Options{FS: fs, OnFatal: func(err error) { fatal <- err }})
+	l, err = openStrict(dir, Options{FS: fs, OnFatal: func(err error) { fatal <- err }})
 	must(t, err)
 	count := 0
 	must(t, l.Scrub(func(bytes int) error { count += bytes; return nil }))

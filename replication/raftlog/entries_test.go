@@ -174,7 +174,7 @@ func TestIndexForBytes(t *testing.T) {
 func TestRemovedEntriesFreeTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewMem()
-		l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 1 << 20})
+		l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 1 << 20})
 		must(t, err)
 		for index := uint64(1); index <= 300; index++ {
 			must(t, l.StoreLog(&raft.Log{Index: index, Term: 1, Data: noise(64<<10, index)}))
@@ -197,7 +197,7 @@ func TestRestartsTakeNoSpace(t *testing.T) {
 	fs := vfs.NewMem()
 	index, lives := uint64(0), 12
 	for range lives {
-		l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 1 << 20})
+		l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 1 << 20})
 		must(t, err)
 		for range 8 {
 			index++

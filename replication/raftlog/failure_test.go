@@ -64,7 +64,7 @@ func TestFailingWrites(t *testing.T) {
 			disk := vfs.NewCrashableMem()
 			var told atomic.Int32
 			fatal := make(chan error, 1)
-			l, err := Open(dir, Options{
+			l, err := openStrict(dir, Options{
 				FS: errorfs.Wrap(disk, c.f), SegmentBytes: 64 << 10,
 				OnFatal: func(err error) { told.Add(1); fatal <- err },
 			})
@@ -107,7 +107,7 @@ func TestFailingWrites(t *testing.T) {
 				t.Errorf("OnFatal was called %d times", told.Load())
 			}
 			crashed := disk.CrashClone(vfs.CrashCloneCfg{})
-			again, err := Open(dir, Options{FS: crashed, OnFatal: func(err error) { t.Error(err) }})
+			again, err := openStrict(dir, Options{FS: crashed, OnFatal: func(err error) { t.Error(err) }})
 			must(t, err)
 			defer again.Close()
 			if got := bounds(t, again); got[0] != 1 || got[1] < acknowledged {
@@ -128,7 +128,7 @@ func TestNoRoomAhead(t *testing.T) {
 	disk := vfs.NewMem()
 	opts := Options{FS: errorfs.Wrap(disk, f), SegmentBytes: 16 << 10, OnFatal: func(err error) { t.Error(err) }}
 	f.on.Store(false)
-	l, err := Open(dir, opts)
+	l, err := openStrict(dir, opts)
 	must(t, err)
 	f.on.Store(true)
 	for index := uint64(1); index <= 1000; index++ {
@@ -159,7 +159,7 @@ func TestHangingDisk(t *testing.T) {
 			}
 			return nil
 		}))
-		l, err := Open(dir, Options{FS: fs, OnFatal: func(error) {}, CacheBytes: 1})
+		l, err := openStrict(dir, Options{FS: fs, OnFatal: func(error) {}, CacheBytes: 1})
 		must(t, err)
 		must(t, l.StoreLogs(entries(1, 10, 1)))
 		hangs.Store(true)
@@ -184,7 +184,7 @@ func TestHangingDisk(t *testing.T) {
 		if err := <-voted; !errors.Is(err, firn.ErrUnavailable) {
 			t.Errorf("the vote that waited: %v", err)
 		}
-		if _, err := Open(dir, Options{FS: fs, OnFatal: func(error) {}}); !errors.Is(err, firn.ErrUnavailable) {
+		if _, err := openStrict(dir, Options{FS: fs, OnFatal: func(error) {}}); !errors.Is(err, firn.ErrUnavailable) {
 			t.Errorf("the directory can be opened while somebody may still write there: %v", err)
 		}
 		close(goOn)
@@ -197,7 +197,7 @@ func TestMakingFails(t *testing.T) {
 	for nth := int32(0); ; nth++ {
 		inject := errorfs.OnIndex(nth)
 		disk := vfs.NewCrashableMem()
-		l, err := Open(dir, Options{FS: errorfs.Wrap(disk, errorfs.ErrInjected.If(inject)), OnFatal: func(error) {}})
+		l, err := openStrict(dir, Options{FS: errorfs.Wrap(disk, errorfs.ErrInjected.If(inject)), OnFatal: func(error) {}})
 		if err == nil {
 			_ = l.Close()
 			if inject.Index.Load() >= 0 {
@@ -209,7 +209,7 @@ func TestMakingFails(t *testing.T) {
 		}
 		for _, kept := range []int{0, 100} {
 			fs := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: kept, RNG: rand.New(rand.NewPCG(1, 1))})
-			l, err = Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
+			l, err = openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
 			if err != nil {
 				t.Fatalf("operation %d failed; afterwards, with %d %% kept: %v", nth, kept, err)
 			}
@@ -223,7 +223,7 @@ func TestMakingFails(t *testing.T) {
 func TestOpenFails(t *testing.T) {
 	for nth := int32(0); ; nth++ {
 		disk := vfs.NewCrashableMem()
-		l, err := Open(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 8 << 10})
+		l, err := openStrict(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 8 << 10})
 		must(t, err)
 		for index := uint64(1); index <= 20; index++ {
 			must(t, l.StoreLog(entries(index, index, 1)[0]))
@@ -234,7 +234,7 @@ func TestOpenFails(t *testing.T) {
 		must(t, l.Close())
 
 		inject := errorfs.OnIndex(nth)
-		l, err = Open(dir, Options{FS: errorfs.Wrap(disk, errorfs.ErrInjected.If(inject)), OnFatal: func(error) {}, SegmentBytes: 8 << 10})
+		l, err = openStrict(dir, Options{FS: errorfs.Wrap(disk, errorfs.ErrInjected.If(inject)), OnFatal: func(error) {}, SegmentBytes: 8 << 10})
 		if err == nil {
 			if got, err := dumpOf(l); err == nil && got != want { // it may fail in the background
 				t.Fatalf("operation %d failed: the log holds\n%s", nth, got)
@@ -248,7 +248,7 @@ func TestOpenFails(t *testing.T) {
 			}
 		}
 		restarted := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-		l, err = Open(dir, Options{FS: restarted, OnFatal: func(err error) { t.Error(err) }})
+		l, err = openStrict(dir, Options{FS: restarted, OnFatal: func(err error) { t.Error(err) }})
 		if err != nil {
 			t.Fatalf("operation %d failed; afterwards: %v", nth, err)
 		}
@@ -291,7 +291,7 @@ func TestOnlyEncodingCountsAsProgress(t *testing.T) {
 		}
 		return nil
 	}))
-	l, err := Open(dir, Options{FS: fs, OnFatal: func(error) {}})
+	l, err := openStrict(dir, Options{FS: fs, OnFatal: func(error) {}})
 	must(t, err)
 	defer l.Close()
 	batch := entries(1, 10, 1)

@@ -3,10 +3,10 @@ package raftlog
 import (
 	"errors"
 	"runtime"
-	"syscall"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // fail makes the log fail. It returns the first error that was passed to fail.
@@ -28,7 +28,7 @@ func (l *Log) word(err error) *firn.Error {
 	switch {
 	case errors.As(err, &known):
 		return known
-	case errors.Is(err, syscall.ENOSPC):
+	case syserr.Is(err, syserr.NoSpace):
 		return firn.Errorf(firn.ErrNoSpace, "the disk with the Raft log in %s is full: %v; free disk space and restart the node", l.dir, err)
 	case !l.opened.Load() && !diskfs.Refused(err):
 		return l.damaged("%v", err)

@@ -9,15 +9,23 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn/internal/testing/strictfs"
 )
 
 const dir = "raft"
+
+// openStrict is Open under the rules of Windows.
+func openStrict(dir string, opts Options) (*Log, error) {
+	opts.FS = strictfs.Wrap(opts.FS)
+	return Open(dir, opts)
+}
 
 // open opens the log on a file system. When the test ends, the log is closed,
 // opened again, which checks all of it, and must be the same.
 func open(t *testing.T, fs vfs.FS) *Log {
 	t.Helper()
-	l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
+	l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +42,7 @@ func check(t *testing.T, fs vfs.FS, l *Log) {
 		t.Errorf("close: %v", err)
 		return
 	}
-	again, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
+	again, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
 	if err != nil {
 		t.Errorf("open the log again: %v", err)
 		return

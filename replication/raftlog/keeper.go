@@ -2,11 +2,11 @@ package raftlog
 
 import (
 	"errors"
-	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // keeper creates the next segment before it is needed, so that no append waits
@@ -151,7 +151,7 @@ func (l *Log) makeNext(number, zeros uint64) error {
 	case err == nil:
 		l.keeper.next = s
 	case l.ctx.Err() != nil:
-	case errors.Is(err, syscall.ENOSPC):
+	case syserr.Is(err, syserr.NoSpace):
 		l.opts.Logger.Warn("not enough disk space for the next Raft log file", "error", err)
 		l.keeper.tryAt = l.keeper.written + l.opts.SegmentBytes/4
 	default:

@@ -6,7 +6,6 @@ import (
 	"io"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -117,7 +116,7 @@ const lockName = "LOCK"
 // lockError returns the error for a directory that is in use or cannot be
 // locked.
 func lockError(dir string, err error) *firn.Error {
-	if errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.EACCES) || err.Error() == "lock held by current process" {
+	if diskfs.IsHeld(err) {
 		return firn.Errorf(firn.ErrUnavailable, "the directory %s is in use by another process (or another node in this one); stop that first", dir)
 	}
 	return firn.Errorf(firn.ErrUnavailable, "the directory %s of the Raft log cannot be locked: %v", dir, err)
@@ -170,7 +169,7 @@ func (l *Log) shut() error {
 	var files []io.Closer
 	for _, s := range append(l.segments, l.keeper.segments()...) {
 		s.gone = true
-		if s.readers == 0 {
+		if s.readers == 0 && s.file != nil { // a failed shrink leaves none
 			files = append(files, s.file)
 		}
 	}

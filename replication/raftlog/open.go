@@ -104,6 +104,11 @@ func (l *Log) shrink(s *segment) error {
 	if err != nil {
 		return err
 	}
+	old := s.file
+	s.file, s.size = nil, size
+	if err := old.Close(); err != nil { // Windows does not replace an open file
+		return err
+	}
 	path := l.path(segmentName(s.number))
 	if err := l.fs.Rename(l.path(newName), path); err != nil {
 		return err
@@ -118,9 +123,8 @@ func (l *Log) shrink(s *segment) error {
 	if err != nil {
 		return err
 	}
-	before := s.file
-	s.file, s.size = f, size
-	return before.Close()
+	s.file = f
+	return nil
 }
 
 // tidy removes files that do not belong to the log: an unfinished file, and

@@ -39,7 +39,7 @@ func TestPowerLossesInARow(t *testing.T) {
 				if rng.IntN(3) == 0 {
 					c.in += rng.IntN(200)
 				}
-				l, err := Open(dir, Options{FS: errorfs.Wrap(disk, c), OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
+				l, err := openStrict(dir, Options{FS: errorfs.Wrap(disk, c), OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
 				if err != nil {
 					t.Fatalf("life %d, after a power loss during %s: %v", life, step, err)
 				}
@@ -67,7 +67,7 @@ func TestPowerLossesInARow(t *testing.T) {
 					}
 					if strings.HasPrefix(step, "reopen") {
 						must(t, l.Close())
-						l, err = Open(dir, Options{FS: errorfs.Wrap(disk, c), OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
+						l, err = openStrict(dir, Options{FS: errorfs.Wrap(disk, c), OnFatal: func(err error) { t.Error(err) }, SegmentBytes: 16 << 10})
 						must(t, err)
 					}
 				}

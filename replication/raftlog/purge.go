@@ -5,7 +5,8 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"syscall"
+
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // Purge begins to remove all files that the log has written so far, for data that
@@ -39,7 +40,7 @@ func (l *Log) Purge() (last uint64, err error) {
 			return 0, l.fail(err)
 		}
 	}
-	if err := l.beginSegment(); errors.Is(err, syscall.ENOSPC) {
+	if err := l.beginSegment(); syserr.Is(err, syserr.NoSpace) {
 		return 0, l.word(err)
 	} else if err != nil {
 		return 0, l.fail(err)

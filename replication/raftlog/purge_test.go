@@ -16,7 +16,7 @@ import (
 // are in none, and what is needed is there.
 func TestPurge(t *testing.T) {
 	fs := vfs.NewMem()
-	l, err := Open(dir, Options{FS: fs, SegmentBytes: 64 << 10, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
+	l, err := openStrict(dir, Options{FS: fs, SegmentBytes: 64 << 10, OnFatal: func(err error) { t.Errorf("the log failed: %v", err) }})
 	must(t, err)
 	t.Cleanup(func() { check(t, fs, l) })
 	text, index := []byte("WILHELMINA"), uint64(0)

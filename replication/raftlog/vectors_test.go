@@ -291,7 +291,7 @@ func FuzzSegment(f *testing.F) {
 		must(t, fs.MkdirAll(dir, 0o755))
 		file := append(preamble(1, mark), make([]byte, firstFrame-preambleBytes)...)
 		write(t, fs, fs.PathJoin(dir, segmentName(1)), append(file, b...))
-		l, err := Open(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
+		l, err := openStrict(dir, Options{FS: fs, OnFatal: func(err error) { t.Error(err) }})
 		if err != nil {
 			if !errors.Is(err, firn.ErrDamaged) && !errors.Is(err, firn.ErrUnsupported) {
 				t.Errorf("refused as %v", err)

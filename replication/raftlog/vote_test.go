@@ -17,7 +17,7 @@ func TestVoteCutInHalf(t *testing.T) {
 	grantsAgain := func(storeHalves bool) (granted bool) {
 		synctest.Test(t, func(t *testing.T) {
 			disk := vfs.NewCrashableMem()
-			l, err := Open(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, storeHalves: storeHalves})
+			l, err := openStrict(dir, Options{FS: disk, OnFatal: func(err error) { t.Error(err) }, storeHalves: storeHalves})
 			must(t, err)
 			r, in := start(t, l, nil)
 			if !in.vote(t, "a", 2, 1, 1) {
@@ -36,7 +36,7 @@ func TestVoteCutInHalf(t *testing.T) {
 			must(t, r.Shutdown().Error())
 			must(t, l.Close())
 
-			l, err = Open(dir, Options{FS: killed, OnFatal: func(err error) { t.Error(err) }})
+			l, err = openStrict(dir, Options{FS: killed, OnFatal: func(err error) { t.Error(err) }})
 			must(t, err)
 			r, in = start(t, l, nil)
 			granted = in.vote(t, "a", 4, 1, 1) // a's log ends at 1
@@ -77,7 +77,7 @@ func TestFailureUnderRaft(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fatal := make(chan error, 1)
-				l, err := Open(dir, Options{FS: vfs.NewMem(), OnFatal: func(err error) { fatal <- err }, CacheBytes: 1})
+				l, err := openStrict(dir, Options{FS: vfs.NewMem(), OnFatal: func(err error) { fatal <- err }, CacheBytes: 1})
 				must(t, err)
 				r, in := start(t, l, nil)
 				fail(t, l, in)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
 )
@@ -46,7 +47,7 @@ func start(d *disk) (*node, error) {
 		RaftLog:    server.RaftLog{SnapshotBytes: 12 << 10, TrailingBytes: 6 << 10},
 		Logger:     slog.New(slog.DiscardHandler),
 		OnFatal:    func(err error) { n.fatal <- err },
-	}, server.Surroundings{FS: d, Peers: network, Clients: network, Store: small, LogFile: 256 << 10})
+	}, server.Surroundings{FS: strictfs.Wrap(d), Peers: network, Clients: network, Store: small, LogFile: 256 << 10})
 	if err != nil {
 		return nil, err
 	}

@@ -428,7 +428,7 @@ func TestBackupInterrupted(t *testing.T) {
 		}
 		if i < 2 {
 			testenv.Await(t, "a restore has begun", func() bool {
-				_, begun := os.Stat(filepath.Join(work, []string{"LOCK", "engine"}[i]))
+				_, begun := os.Stat(filepath.Join(work, []string{"LOCK", "store/engine"}[i]))
 				_, done := os.Stat(to)
 				return begun == nil || done == nil
 			})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -34,6 +35,9 @@ type Cluster struct {
 	logger *slog.Logger
 	nodes  []*server.Node // nil: stopped
 }
+
+// Every test that starts nodes is held to the rules of Windows on the real disk.
+func init() { strictfs.Install() }
 
 // Start starts a cluster of n nodes and returns once every node answers.
 func Start(t testing.TB, n int) *Cluster {
@@ -74,6 +78,9 @@ func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *serve
 	t.Helper()
 	if network, ok := virtualNetworkOf(t); ok {
 		in.Peers, in.Clients, in.OwnCores = network, network, true
+	}
+	if in.FS != nil {
+		in.FS = strictfs.Wrap(in.FS)
 	}
 	c := &Cluster{t: t, places: places(t, n), first: n, dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
 	c.listen, c.logger = map[int]server.Addresses{}, testenv.NodeLogger(t)

@@ -32,26 +32,11 @@ const (
 const (
 	incomingDir = "incoming"
 	markerFile  = "IMAGE"
-	markerDraft = "IMAGE.new"
+	markerDraft = markerFile + diskfs.DraftSuffix
 )
 
 func writeMarker(fs vfs.FS, dir string, info *Info) error {
-	draft := fs.PathJoin(dir, markerDraft)
-	f, err := fs.Create(draft, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(info.append(nil))
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := fs.Rename(draft, fs.PathJoin(dir, markerFile)); err != nil {
-		return err
-	}
-	return diskfs.SyncDir(fs, dir)
+	return diskfs.Replace(fs, dir, markerFile, info.append(nil))
 }
 
 // Waiting returns the info of the image that the next Open of the

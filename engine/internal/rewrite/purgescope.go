@@ -2,14 +2,12 @@ package rewrite
 
 import (
 	"encoding/binary"
-	"errors"
 	"io"
 	"math"
 	"slices"
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -131,16 +129,5 @@ func (rw *Rewriter) forgetPurged() error {
 }
 
 func (rw *Rewriter) notePurged(swept uint64) error {
-	f, err := rw.FS.Create(rw.FS.PathJoin(rw.DataDir, purgedFile), vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(purgedValue(swept))
-	return errors.Join(err, f.Sync(), f.Close())
-}
-
-// NoteEmpty spares a new store the long first purge.
-func (rw *Rewriter) NoteEmpty() error {
-	rw.schedules.complete = true
-	return rw.notePurged(0)
+	return diskfs.Write(rw.FS, rw.FS.PathJoin(rw.DataDir, purgedFile), purgedValue(swept))
 }

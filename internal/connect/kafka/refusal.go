@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"syscall"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // away is a failure that may pass by itself.
@@ -51,7 +51,7 @@ func (t *Target) explain(err error) error {
 // hungUp reports whether a broker has closed the connection without an answer. It does so
 // when it stops, but also when it expects TLS or SASL and gets none.
 func hungUp(err error) bool {
-	return errors.As(err, new(*kgo.ErrFirstReadEOF)) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+	return errors.As(err, new(*kgo.ErrFirstReadEOF)) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || syserr.Is(err, syserr.Reset)
 }
 
 func tooLarge(err error) bool {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // segment is the selected events of a range of positions, as one Parquet file for each day. The
@@ -18,7 +18,7 @@ type segment struct {
 	files          []dayFile
 	events         uint64
 
-	spool  *os.File
+	spool  *diskfs.Scratch
 	bytes  int64 // of the spool that are in use
 	writer *EventWriter
 }
@@ -29,11 +29,10 @@ type dayFile struct {
 }
 
 func newSegment() (*segment, error) {
-	spool, err := os.CreateTemp("", "firn-export-")
+	spool, err := diskfs.NewScratch("")
 	if err != nil {
 		return nil, spoolFailed(err)
 	}
-	_ = os.Remove(spool.Name()) // so that a killed run leaves no events there; on Windows, release does it
 	s := &segment{spool: spool}
 	s.writer = NewEventWriter(s)
 	return s, nil
@@ -48,7 +47,6 @@ func spoolFailed(err error) error {
 
 func (s *segment) release() {
 	_ = s.spool.Close() // nothing in it is needed
-	_ = os.Remove(s.spool.Name())
 }
 
 // reset empties a segment that was ended.

@@ -1,8 +1,8 @@
 // Package target is the directory that a restore fills.
 //
 // The store is built in a work directory, and moved into place when it is complete. For a new target,
-// the work directory is next to it and is renamed. An existing target is never replaced, because it may
-// be a mount point or a shell's current directory, so the work directory is inside it.
+// the work directory is next to it, and a subdirectory is renamed. An existing target is never replaced,
+// because it may be a mount point or a shell's current directory, so the work directory is inside it.
 //
 // Once a restore has found backups, only success removes the work directory. So it also tells a node that the target is
 // not meant to be empty.
@@ -27,7 +27,8 @@ const (
 	Marker = "restored" // a node starts only if it is there
 	Before = "before"   // an older backup, while it is read
 
-	lockFile = "LOCK" // the same as a node's
+	lockFile  = "LOCK"  // the same as a node's
+	newTarget = "store" // has the first three if the target is new: Windows renames no directory with a held lock
 )
 
 const separator = string(filepath.Separator)
@@ -62,6 +63,13 @@ func (t *Target) workDir() string {
 		return filepath.Join(t.path, dirkind.Restoring)
 	}
 	return t.sibling()
+}
+
+func (t *Target) buildDir() string {
+	if t.exists() {
+		return t.workDir()
+	}
+	return filepath.Join(t.workDir(), newTarget)
 }
 
 func (t *Target) errUnusable(cause error) error {
@@ -154,7 +162,7 @@ func isLeftover(dir string) bool {
 	if info, err := os.Lstat(dir); err != nil || !info.IsDir() {
 		return false
 	}
-	other, err := otherEntry(dir, Engine, Marker, Before, lockFile)
+	other, err := otherEntry(dir, Engine, Marker, Before, lockFile, newTarget)
 	return err == nil && other == ""
 }
 

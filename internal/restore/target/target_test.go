@@ -6,13 +6,20 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/restore/target"
+	"github.com/firndb/firn/internal/testing/strictfs"
 )
+
+func TestMain(m *testing.M) {
+	strictfs.Install()
+	m.Run()
+}
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -78,7 +85,9 @@ func TestUsableTargets(t *testing.T) {
 		{"b/histories/notes.txt", "b/histories/n1", "b/histories/n1"},
 		{"vol/lost+found/", "vol", "vol"},
 		{"new.restoring/engine/stale", "new", "new"},
+		{"new.restoring/store/engine/stale new.restoring/store/restored", "new", "new"},
 		{"vol/LOCK vol.restoring/engine/stale", "vol", "vol"},
+		{"vol/ vol.restoring/LOCK vol.restoring/store/engine/stale", "vol", "vol"},
 		{"vol/.restoring/engine/stale vol/.restoring/restored", "vol", "vol"},
 		{"vol/engine/stale vol/.restoring/restored", "vol", "vol"},
 	} {
@@ -137,7 +146,7 @@ func TestASecondRestoreIsRefusedAndAFailureLeavesOnlyAMark(t *testing.T) {
 			}
 			return fill(t, name+"/", succeed)
 		})
-		if !errors.Is(err, firn.ErrUnavailable) || strings.Contains(strings.Join(tree(t), " "), ".restoring/engine") {
+		if !errors.Is(err, firn.ErrUnavailable) || slices.ContainsFunc(tree(t), regexp.MustCompile(`restoring/.*engine`).MatchString) {
 			t.Errorf("%s: %v, and there is %q", name, err, tree(t))
 		}
 		if err := target.CheckFinished(name); !errors.Is(err, firn.ErrInvalid) {
@@ -152,6 +161,7 @@ func TestCheckFinished(t *testing.T) {
 	for _, c := range []struct{ before, name, remove string }{
 		{"n1.restoring/", "n1", "n1.restoring"},
 		{"n1.restoring/engine/table", "./n1//", "n1.restoring"},
+		{"n1.restoring/store/engine/table", "n1", "n1.restoring"},
 		{"n1.restoring/LOCK", "n1/.", "n1.restoring"},
 		{"n1.restoring/ n1/LOCK", "n1", "n1.restoring"},
 		{"n1.restoring/ n1/ data>n1", "data/", "n1.restoring"},

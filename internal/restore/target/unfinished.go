@@ -41,11 +41,11 @@ func (t *Target) Prepare(plan func() error) error {
 
 // unmark removes what begin has created.
 func (t *Target) unmark(hadLock bool) error {
-	if err := os.RemoveAll(t.workDir()); err != nil {
+	if err := diskfs.Private.RemoveAll(t.workDir()); err != nil {
 		return err
 	}
 	if t.exists() && !hadLock {
-		return os.Remove(filepath.Join(t.path, lockFile))
+		return diskfs.Private.Remove(filepath.Join(t.path, lockFile))
 	}
 	for dir := filepath.Dir(t.workDir()); dir != t.volume; dir = filepath.Dir(dir) {
 		_ = os.Remove(dir) // another process may have put something there
@@ -152,8 +152,7 @@ func isLocked(dir string) bool {
 	}
 	lock, err := diskfs.Private.Lock(path)
 	if err != nil {
-		_, cannotOpen := errors.AsType[*fs.PathError](err)
-		return !cannotOpen
+		return diskfs.IsHeld(err)
 	}
 	_ = lock.Close() // nothing was written
 	return false

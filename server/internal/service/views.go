@@ -104,7 +104,7 @@ func (s *Service) removeViewFiles() error {
 	if s.hasViewFiles() {
 		s.options.Logger.Warn("a purge is removing the rows of views, because this node does not keep them up to date; they are rebuilt when it does", "repair", "views", "directory", dir)
 	}
-	if err := os.RemoveAll(dir); err != nil {
+	if err := diskfs.Private.RemoveAll(dir); err != nil {
 		return err
 	}
 	return diskfs.SyncDir(diskfs.Private, filepath.Dir(dir)) // or a power cut could bring purged content back

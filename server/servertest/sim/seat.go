@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testing/strictfs"
 	"github.com/firndb/firn/server"
 )
 
@@ -116,7 +117,7 @@ func (s *seat) start() error {
 		config.Scrub = server.Scrub{Rate: 1 << 40, First: scrubAfter}
 	}
 	in := server.Surroundings{
-		FS: s.disk, Peers: host, Clients: host, Store: engine.Settings{LayerEvents: s.c.layerEvents}, LogFile: 64 << 10,
+		FS: strictfs.Wrap(s.disk), Peers: host, Clients: host, Store: engine.Settings{LayerEvents: s.c.layerEvents}, LogFile: 64 << 10,
 		Now:         func() time.Time { return time.Now().Add(time.Duration(s.ahead.Load())) },
 		BeforeWrite: s.write.pass, BeforeStore: s.store.pass, BeforeApply: s.apply.pass,
 	}

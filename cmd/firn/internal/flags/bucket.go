@@ -63,7 +63,7 @@ func checkLayout(place string) error {
 		return firn.Errorf(firn.ErrInvalid, "%s is a directory of single backups, not a bucket; use its path without file://", dir)
 	case !isURL && isBucket && !isDirectory:
 		path, err := filepath.Abs(dir)
-		return cmp.Or[error](err, firn.Errorf(firn.ErrInvalid, "%s is a bucket; use file://%s", dir, filepath.ToSlash(path)))
+		return cmp.Or[error](err, firn.Errorf(firn.ErrInvalid, "%s is a bucket; use file:///%s", dir, strings.TrimPrefix(filepath.ToSlash(path), "/")))
 	}
 	return nil
 }

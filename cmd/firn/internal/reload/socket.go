@@ -7,11 +7,11 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"syscall"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // Variable names the socket. It is not a FIRN_SERVE_ setting, because firn reload reads it too.
@@ -53,7 +53,7 @@ func isAbandoned(path string) bool {
 	if err == nil {
 		_ = conn.Close()
 	}
-	return errors.Is(err, syscall.ECONNREFUSED)
+	return syserr.Is(err, syserr.Refused)
 }
 
 // Serve answers requests until l is closed.
@@ -100,5 +100,5 @@ func Ask(ctx context.Context, path string) (o Outcome, _ error) {
 }
 
 func isAbsent(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED)
+	return errors.Is(err, fs.ErrNotExist) || syserr.Is(err, syserr.Refused)
 }

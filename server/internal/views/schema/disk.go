@@ -7,12 +7,12 @@ import (
 	"math"
 	"sync"
 	"sync/atomic"
-	"syscall"
 
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/vfs"
 
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/syserr"
 )
 
 // Disk is the file system that views share with their node. The zero value has no limit.
@@ -114,7 +114,7 @@ func (g *DiskGuard) extend(f io.WriterAt, p []byte, offset int64) (int, error) {
 }
 
 // IsFull reports whether the guard or the file system has refused a write.
-func IsFull(err error) bool { return errors.Is(err, sqlite3.FULL) || errors.Is(err, syscall.ENOSPC) }
+func IsFull(err error) bool { return errors.Is(err, sqlite3.FULL) || syserr.Is(err, syserr.NoSpace) }
 
 // osFile has the optional methods of the library's files that a database in WAL mode uses.
 type osFile interface {

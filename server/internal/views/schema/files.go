@@ -39,7 +39,7 @@ func NewFiles(dir string, disk Disk, tempBytesMax int64) *Files {
 // Windows the temporary files, which have names there. The directory must exist.
 func (f *Files) RemoveLeftovers() error {
 	for _, name := range append([]string{FileName + DraftSuffix}, f.leftovers...) {
-		if err := os.RemoveAll(filepath.Join(f.Dir(), name)); err != nil {
+		if err := diskfs.Private.RemoveAll(filepath.Join(f.Dir(), name)); err != nil {
 			return err
 		}
 	}
@@ -50,7 +50,7 @@ func (f *Files) RemoveLeftovers() error {
 func (f *Files) Close() error {
 	f.temp.unregister()
 	if dir := f.Dir(); f.fixedDir == "" && dir != "" {
-		return os.RemoveAll(dir)
+		return diskfs.Private.RemoveAll(dir)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
@@ -23,9 +24,9 @@ const (
 )
 
 // Rows and positions are committed together, so a commit needs no sync: after a crash the file
-// is an earlier, whole one.
+// is an earlier, whole one. That needs the syncs of checkpoints, and on macOS fullfsync.
 const (
-	writerPragmas = `PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32768;
+	writerPragmas = `PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA fullfsync = ON; PRAGMA cache_size = -32768;
 PRAGMA wal_autocheckpoint = 4096; PRAGMA journal_size_limit = 33554432; ` + waitWhenBusy
 	waitWhenBusy = "PRAGMA busy_timeout = 5000"
 )
@@ -232,7 +233,7 @@ func (w *Writer) removeFile() (err error) {
 	w.readers.Exclusively(func() {
 		w.closeFile()
 		if dir := w.files.Dir(); dir != "" {
-			err = os.RemoveAll(dir)
+			err = diskfs.Private.RemoveAll(dir)
 		}
 	})
 	return err

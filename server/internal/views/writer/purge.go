@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
 
@@ -139,7 +139,7 @@ func (w *Writer) rewrite(ctx context.Context) error {
 		}
 		return err
 	})
-	if err := errors.Join(err, os.RemoveAll(draft)); err != nil {
+	if err := errors.Join(err, diskfs.Private.RemoveAll(draft)); err != nil {
 		return err
 	}
 	if err := w.db.Exec(enableVacuum); err != nil {
@@ -156,14 +156,14 @@ func (w *Writer) rewrite(ctx context.Context) error {
 		return errNoRoomToCopy
 	}
 	if err := w.copyTo(ctx, draft); err != nil {
-		return errors.Join(err, os.RemoveAll(draft))
+		return errors.Join(err, diskfs.Private.RemoveAll(draft))
 	}
 	w.readers.Exclusively(func() {
 		w.db.Close()
 		w.db = nil
-		err = errors.Join(os.RemoveAll(path+"-wal"), os.RemoveAll(path+"-shm"))
+		err = errors.Join(diskfs.Private.RemoveAll(path+"-wal"), diskfs.Private.RemoveAll(path+"-shm"))
 		if err == nil {
-			err = os.Rename(draft, path)
+			err = diskfs.Private.Rename(draft, path)
 		}
 		if err == nil {
 			err = w.connectFile(path, false) // which syncs the file, and its directory with the new log
