@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/wire"
@@ -208,11 +210,10 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 // awaitCopies waits until the copies of the store that exist now are removed. The scrub
 // is asked to give up its copy, since reading it takes long; so is the backup to the bucket.
 func (n *Node) awaitCopies(ctx context.Context, r *replica) error {
-	list := func() []string {
-		names, _ := n.dir.fs.List(n.dir.sub(outboxDir)) // there may be none
-		return names
+	old, err := n.dir.fs.List(n.dir.sub(outboxDir))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
-	old := list()
 	if yield := n.yieldScrub.Load(); yield != nil {
 		(*yield)()
 	}
@@ -220,8 +221,10 @@ func (n *Node) awaitCopies(ctx context.Context, r *replica) error {
 		r.backer.Hurry()
 	}
 	return until(ctx, func() bool {
-		now := list()
-		old = slices.DeleteFunc(old, func(name string) bool { return !slices.Contains(now, name) })
+		old = slices.DeleteFunc(old, func(name string) bool {
+			gone, _ := diskfs.Gone(n.dir.fs, n.dir.fs.PathJoin(n.dir.sub(outboxDir), name), nil) // false if it cannot tell
+			return gone
+		})
 		return len(old) == 0
 	})
 }

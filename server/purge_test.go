@@ -3,13 +3,50 @@
 package server
 
 import (
+	"context"
+	"math"
 	"math/rand/v2"
+	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/firndb/firn/internal/testing/testenv"
 )
+
+// A copy of the store that could not be removed holds up a purge, even if the disk then refuses to show it.
+func TestPurgeWaitsForACopyThatItCannotSee(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var allowed atomic.Int64 // further looks into the outbox
+		allowed.Store(math.MaxInt64)
+		disk := vfs.NewMem()
+		n, _ := scrubbing(t, errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if strings.Contains(op.Path, outboxDir) && allowed.Add(-1) < 0 {
+				return os.ErrPermission
+			}
+			return nil
+		})))
+		defer shut(t, n)
+		if err := disk.MkdirAll(disk.PathJoin(n.dir.sub(outboxDir), "1"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		r, _ := n.current()
+		for _, looks := range []int64{0, 1} {
+			allowed.Store(looks)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			if n.awaitCopies(ctx, r) == nil {
+				t.Errorf("after %d looks, the copy was taken for removed", looks)
+			}
+			cancel()
+		}
+	})
+}
 
 // A member that does not handle the request, as while it starts, is not taken for purged.
 func TestPurgeNamesAStartingMember(t *testing.T) {

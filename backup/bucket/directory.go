@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/syserr"
@@ -186,14 +188,14 @@ func (d *directory) GetRange(ctx context.Context, name string, offset, length in
 	return &objectReader{&contextReader{ctx, io.NewSectionReader(f, offset, length)}, f, d.failed}, nil
 }
 
-func (d *directory) open(ctx context.Context, name string) (*os.File, error) {
+func (d *directory) open(ctx context.Context, name string) (vfs.File, error) {
 	if err := d.ready(ctx); err != nil {
 		return nil, err
 	}
 	if info, err := os.Stat(d.path(name)); err == nil && info.IsDir() {
 		return nil, notFound(d, name)
 	}
-	f, err := os.Open(d.path(name))
+	f, err := diskfs.Private.Open(d.path(name)) // on Windows too, a reader must not hold up a Delete
 	if missing(err) {
 		return nil, notFound(d, name)
 	}
@@ -296,7 +298,7 @@ func (d *directory) Delete(ctx context.Context, names ...string) error {
 		if err := ctx.Err(); err != nil {
 			return d.failed(err)
 		}
-		if err := os.Remove(d.path(name)); err != nil && !missing(err) {
+		if err := diskfs.Private.Remove(d.path(name)); err != nil && !missing(err) {
 			return d.failed(err)
 		}
 		folders[filepath.Dir(d.path(name))] = true

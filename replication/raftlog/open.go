@@ -119,12 +119,8 @@ func (l *Log) shrink(s *segment) error {
 	if s.info, err = l.fs.Stat(path); err != nil {
 		return err
 	}
-	f, err := l.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	s.file = f
-	return nil
+	s.file, err = l.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
+	return err
 }
 
 // tidy removes files that do not belong to the log: an unfinished file, and

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -47,12 +48,8 @@ func Flush(db DB, fs vfs.FS, dir string, applied uint64, f *Failure) error {
 // noteFlushed is called after a flush. If the disk refuses this write, the
 // store stops.
 func noteFlushed(fs vfs.FS, dir string, index uint64, failure *Failure) error {
-	f, err := fs.Create(fs.PathJoin(dir, flushedFile), vfs.WriteCategoryUnspecified)
-	if err == nil {
-		b := binary.BigEndian.AppendUint64(nil, index)
-		_, err = f.Write(binary.BigEndian.AppendUint64(b, xxhash.Sum64(b)))
-		err = errors.Join(err, f.Sync(), f.Close())
-	}
+	b := binary.BigEndian.AppendUint64(nil, index)
+	err := diskfs.Write(fs, fs.PathJoin(dir, flushedFile), binary.BigEndian.AppendUint64(b, xxhash.Sum64(b)))
 	if err != nil {
 		err = fmt.Errorf("engine: recording the flushed index: %w", err)
 		failure.Set(err)

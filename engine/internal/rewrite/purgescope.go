@@ -131,3 +131,9 @@ func (rw *Rewriter) forgetPurged() error {
 func (rw *Rewriter) notePurged(swept uint64) error {
 	return diskfs.Write(rw.FS, rw.FS.PathJoin(rw.DataDir, purgedFile), purgedValue(swept))
 }
+
+// NoteEmpty spares a new store the long first purge.
+func (rw *Rewriter) NoteEmpty() error {
+	rw.schedules.complete = true
+	return rw.notePurged(0)
+}

@@ -43,3 +43,18 @@ func (f sharedFile) Stat() (vfs.FileInfo, error) {
 type fileInfo struct{ os.FileInfo }
 
 func (fileInfo) DeviceID() vfs.DeviceID { return vfs.DeviceID{} }
+
+// sameFile need not compare anything, because Windows does not replace a file that is open for writing.
+func sameFile(_, _ os.FileInfo) bool { return true }
+
+// fileNumbers returns zeros if it cannot tell.
+func fileNumbers(path string) (device, inode uint64) {
+	handle, err := openShared(path)
+	if err != nil {
+		return 0, 0
+	}
+	defer windows.CloseHandle(handle)
+	var info windows.ByHandleFileInformation
+	_ = windows.GetFileInformationByHandle(handle, &info) // an error leaves zeros
+	return uint64(info.VolumeSerialNumber), uint64(info.FileIndexHigh)<<32 | uint64(info.FileIndexLow)
+}
