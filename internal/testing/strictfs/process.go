@@ -20,6 +20,9 @@ func onDisk(fs vfs.FS, refuse func(string)) vfs.FS {
 
 // realPath resolves all links but the name itself.
 func realPath(name string) string {
+	if _, err := os.Lstat(name); err != nil { // which spares most calls the search
+		return ""
+	}
 	name, _ = filepath.Abs(name) // if that fails, so does the operation
 	if dir, err := filepath.EvalSymlinks(filepath.Dir(name)); err == nil {
 		return filepath.Join(dir, filepath.Base(name))

@@ -30,7 +30,7 @@ type handle struct {
 type rules struct {
 	vfs.FS
 	handles func() []handle
-	resolve func(name string) string // to the form of handle.path
+	resolve func(name string) string // to the form of handle.path; "": it does not exist
 	refuse  func(violation string)
 }
 
@@ -42,6 +42,9 @@ func exit(violation string) {
 // check refuses an action on a name if it is, or has, an open file.
 func (r rules) check(action, name string, allowsReaders bool) {
 	path := r.resolve(name)
+	if path == "" {
+		return
+	}
 	for _, h := range r.handles() {
 		isAllowed := allowsReaders && h.isReadOnly
 		if h.path == path && !isAllowed || strings.HasPrefix(h.path, path+string(filepath.Separator)) {
