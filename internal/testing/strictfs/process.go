@@ -10,17 +10,26 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
-// Install makes [diskfs.Private] strict about all files that this process has open, also through
-// package os or SQLite. It sees them only on Linux. Call it before the tests begin.
+// Install makes [diskfs.Private] strict about the files that it has opened, and about those of
+// views, which SQLite opens. It works only on Linux. Call it before the tests begin.
 func Install() { diskfs.Private = onDisk(diskfs.Private, exit) }
 
+// onDisk lets the kernel decide, because tests move directories without telling fs. Asking it takes
+// milliseconds, so that is done only for a name that may be open.
 func onDisk(fs vfs.FS, refuse func(string)) vfs.FS {
-	return &rules{FS: fs, handles: processHandles, resolve: realPath, refuse: refuse}
+	t := &tracking{FS: fs, open: map[*handle]bool{}}
+	resolve := func(name string) string {
+		if !strings.Contains(name, "views") && !t.hasOpen(name) {
+			return ""
+		}
+		return realPath(name)
+	}
+	return &rules{FS: t, handles: processHandles, resolve: resolve, refuse: refuse}
 }
 
 // realPath resolves all links but the name itself.
 func realPath(name string) string {
-	if _, err := os.Lstat(name); err != nil { // which spares most calls the search
+	if _, err := os.Lstat(name); err != nil {
 		return ""
 	}
 	name, _ = filepath.Abs(name) // if that fails, so does the operation

@@ -26,11 +26,16 @@ type handle struct {
 	isReadOnly bool
 }
 
+func (h handle) isIn(dir string) bool {
+	rest, found := strings.CutPrefix(h.path, dir)
+	return found && rest != "" && rest[0] == filepath.Separator
+}
+
 // rules checks each change of a name against the files that are open.
 type rules struct {
 	vfs.FS
 	handles func() []handle
-	resolve func(name string) string // to the form of handle.path; "": it does not exist
+	resolve func(name string) string // to the form of handle.path; "": it cannot be open
 	refuse  func(violation string)
 }
 
@@ -47,7 +52,7 @@ func (r rules) check(action, name string, allowsReaders bool) {
 	}
 	for _, h := range r.handles() {
 		isAllowed := allowsReaders && h.isReadOnly
-		if h.path == path && !isAllowed || strings.HasPrefix(h.path, path+string(filepath.Separator)) {
+		if h.path == path && !isAllowed || h.isIn(path) {
 			r.refuse(fmt.Sprintf("Windows would refuse to %s %s, because %s is open", action, name, h.path))
 			return
 		}

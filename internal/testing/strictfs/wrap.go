@@ -4,6 +4,7 @@ import (
 	"io"
 	"maps"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -37,6 +38,12 @@ func (t *tracking) handles() (handles []handle) {
 		handles = append(handles, *h)
 	}
 	return handles
+}
+
+// hasOpen reports whether a name is, or has, an open file.
+func (t *tracking) hasOpen(name string) bool {
+	path := rooted(name)
+	return slices.ContainsFunc(t.handles(), func(h handle) bool { return h.path == path || h.isIn(path) })
 }
 
 // add notes an open file until the result is closed.

@@ -78,11 +78,10 @@ func TestPurgeLeavesUnaffectedViewsAlone(t *testing.T) {
 	}
 	n.want("SELECT count(*) FROM orders", "[[2]]")
 	rewrites := func(stream string) bool {
-		path := filepath.Join(n.viewsDir(), "views.db")
-		old := must(os.Open(path)) // so that a new file cannot get its number
-		defer old.Close()
+		path, old := filepath.Join(n.viewsDir(), "views.db"), filepath.Join(t.TempDir(), "old")
+		check(os.Link(path, old)) // so that a new file cannot get its number
 		check(n.erase(firn.EraseRequest{Stream: stream, Purge: true}))
-		return !os.SameFile(must(old.Stat()), must(os.Stat(path)))
+		return !os.SameFile(must(os.Stat(old)), must(os.Stat(path)))
 	}
 	if first, second, third := rewrites("person-1"), rewrites("order-1"), rewrites("person-2"); first || !second || third {
 		t.Errorf("the file is rewritten for a stream without rows: %t, with a row: %t, and without again: %t", first, second, third)
