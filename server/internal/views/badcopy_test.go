@@ -49,8 +49,8 @@ func TestABadCopyDoesNotReplaceTheFile(t *testing.T) {
 			n.append("loan-1", lent(secret))
 			n.append("loan-2", lent("ann"))
 			n.want("SELECT count(*) FROM loans, bulky", "[[2]]")
-			old := must(os.Open(filepath.Join(n.viewsDir(), "views.db")))
-			defer old.Close()
+			path, old := filepath.Join(n.viewsDir(), "views.db"), filepath.Join(t.TempDir(), "old")
+			check(os.Link(path, old)) // so that a new file cannot get its number
 			purge := func(stream string) (left string) {
 				n.change(stream, firn.Tombstone{})
 				return must(n.dial().Purge(t.Context(), firn.ID{}, nil)).Members[0].Left
@@ -61,7 +61,7 @@ func TestABadCopyDoesNotReplaceTheFile(t *testing.T) {
 			if left := purge("loan-1"); !strings.Contains(left, "copying the views file failed") {
 				t.Errorf("the purge reports %q", left)
 			}
-			if !os.SameFile(must(old.Stat()), must(os.Stat(old.Name()))) {
+			if !os.SameFile(must(os.Stat(old)), must(os.Stat(path))) {
 				t.Error("the file was replaced")
 			}
 			n.want(allVersions, "[[40]]")
