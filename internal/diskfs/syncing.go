@@ -5,10 +5,18 @@ import (
 )
 
 // SyncGradually returns a file that goes to the disk while it is written. One large sync
-// at its end would delay the syncs of appends.
+// at its end would delay the syncs of appends. Close does not sync.
 func SyncGradually(f vfs.File) vfs.File {
-	return vfs.NewSyncingFile(retryingFile{f}, vfs.SyncingFileOptions{BytesPerSync: 512 << 10})
+	return gradualFile{vfs.NewSyncingFile(retryingFile{f}, vfs.SyncingFileOptions{BytesPerSync: 512 << 10}), f}
 }
+
+type gradualFile struct {
+	vfs.File
+	below vfs.File
+}
+
+// Close bypasses Pebble's, which leaves the file open if a last sync fails.
+func (f gradualFile) Close() error { return f.below.Close() }
 
 // RetrySyncs returns a file whose syncs are repeated if a signal interrupts them.
 func RetrySyncs(f vfs.File) vfs.File { return retryingFile{f} }

@@ -122,8 +122,5 @@ func (f *File) Save(fs vfs.FS, path string) error {
 	if err == nil {
 		err = to.Sync()
 	}
-	if closing := to.Close(); err == nil {
-		err = closing
-	}
-	return err
+	return errors.Join(err, to.Close())
 }

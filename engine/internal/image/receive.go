@@ -37,7 +37,7 @@ func Receive(fs vfs.FS, engineDir string, r io.Reader) (Info, error) {
 		err = errors.Join(diskfs.SyncDir(fs, dir), diskfs.SyncDir(fs, engineDir))
 	}
 	if err == nil {
-		err = writeMarker(fs, engineDir, &info)
+		err = diskfs.Replace(fs, engineDir, markerFile, info.append(nil))
 	}
 	if err != nil {
 		return Info{}, errors.Join(err, Drop(fs, engineDir))

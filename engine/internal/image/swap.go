@@ -35,10 +35,6 @@ const (
 	markerDraft = markerFile + diskfs.DraftSuffix
 )
 
-func writeMarker(fs vfs.FS, dir string, info *Info) error {
-	return diskfs.Replace(fs, dir, markerFile, info.append(nil))
-}
-
 // Waiting returns the info of the image that the next Open of the
 // directory will put in place. ok is false if there is none.
 func Waiting(fs vfs.FS, engineDir string) (info Info, ok bool, err error) {
