@@ -3,6 +3,7 @@ package image
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"hash"
@@ -122,5 +123,5 @@ func (f *File) Save(fs vfs.FS, path string) error {
 	if err == nil {
 		err = to.Sync()
 	}
-	return errors.Join(err, to.Close())
+	return cmp.Or(err, to.Close())
 }
