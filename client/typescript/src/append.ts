@@ -1,12 +1,12 @@
 import { checked, list } from "./arguments.js";
 import { type Cause, causeIds } from "./cause.js";
-import { InvalidError } from "./errors.js";
+import { InvalidError, unknownOutcome } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
 import { parseJson, stringifyJson } from "./json.js";
 import type { CommandMark } from "./mark.js";
 import { fieldsOf } from "./options.js";
-import { type Body, sendWithCause, streamByStream } from "./repeat.js";
+import { type Body, idsOf, sendWithCause, streamByStream } from "./repeat.js";
 import type { Session } from "./session.js";
 import { formatDue, formatDuration } from "./time.js";
 import { type TraceContext, withTrace } from "./tracing.js";
@@ -48,6 +48,7 @@ export async function append(
   writes: readonly Write[],
   { stream, expect, commandId, causedBy, signal, timeout }: AppendOptions & Target,
   decided?: CommandMark,
+  examine?: (stored: Appended) => Promise<void>,
 ): Promise<Appended> {
   const { events: declared, tracing } = session;
   const call = { signal, timeout };
@@ -56,7 +57,8 @@ export async function append(
     stream: (body.events[0]?.stream as string) ?? stream,
     events: body.events.length,
   };
-  return tracing.append(about, async (trace) => {
+  let isStored = false;
+  const run = async (trace?: TraceContext) => {
     if (trace) addTrace(body, trace);
     if (commandId !== undefined) await deriveIds(body, await commandUuid(commandId));
     for (const event of body.events) event.id ??= newId();
@@ -65,6 +67,7 @@ export async function append(
     const plain =
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
     const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
+    isStored = true;
     const done = decodeInto<Appended>({ schedules: [] }, answer);
     for (const { key, doomed, warning } of done.schedules) {
       const warn = (kind: string, text: string) => {
@@ -74,8 +77,15 @@ export async function append(
       if (warning) warn("schedule", warning);
       if (doomed) warn("doomed_schedule", `will be skipped: ${doomed}`);
     }
+    if (examine) await examine(done);
     return done;
-  });
+  };
+  try {
+    return await tracing.append(about, run);
+  } catch (error) {
+    // Any other error would tell the caller that nothing was stored.
+    throw isStored ? unknownOutcome(idsOf(body), error) : error;
+  }
 }
 
 /** The result shares no object with the caller. */

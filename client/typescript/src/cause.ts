@@ -1,6 +1,6 @@
 // The correlation and causation ids that appends get if they name none.
 
-import type { AsyncLocalStorage } from "node:async_hooks";
+import { newLocalStorage } from "#runtime";
 import { InvalidError, UnsupportedError } from "./errors.js";
 
 /** An event, as far as its effects need it. */
@@ -14,14 +14,7 @@ export interface CauseIds {
   causationId?: string;
 }
 
-// An import would keep the package from loading in browsers, and make bundlers look for the module.
-const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
 const current = newLocalStorage<CauseIds>();
-
-/** Returns nothing where there is no AsyncLocalStorage, as in browsers. */
-export function newLocalStorage<T>(): AsyncLocalStorage<T> | undefined {
-  return hooks && new hooks.AsyncLocalStorage();
-}
 
 /** Returns a copy of the fields that count. */
 export function checkedCause(event: unknown): Cause {
@@ -54,6 +47,6 @@ export function causeIds(event?: Cause): CauseIds {
 function within<T>(ids: CauseIds, run: () => T): T {
   if (current) return current.run(ids, run);
   throw new UnsupportedError(
-    "causedBy and correlated need the AsyncLocalStorage of Node.js; pass the causedBy option to append, or set correlationId on each event",
+    "causedBy and correlated need AsyncLocalStorage, which browsers lack; pass the causedBy option to append, or set correlationId on each event",
   );
 }

@@ -3,6 +3,7 @@
 // A connection can be opened again at any time, to another process on the same port. So a request
 // names its cluster in a parameter, which the node checks before it does anything.
 
+import { environmentVariable } from "./environment.js";
 import { type FirnError, InvalidError, UnavailableError } from "./errors.js";
 import { mostFrequent } from "./lineage.js";
 import type { FirnWarning } from "./warnings.js";
@@ -49,7 +50,7 @@ export function knownId(text: unknown): string | undefined {
 /** Returns the id that the program or else FIRN_CLUSTER_ID gives. */
 export function expectedId(given: string | null | undefined): string | undefined {
   if (given === null) return undefined;
-  const text = given ?? (globalThis.process?.env?.FIRN_CLUSTER_ID || undefined);
+  const text = given ?? (environmentVariable("FIRN_CLUSTER_ID") || undefined);
   if (text === undefined) return undefined;
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text) || text === zero) {
     const name = given === undefined ? "FIRN_CLUSTER_ID" : "clusterId";

@@ -1,3 +1,4 @@
+import { callsShareWork } from "#runtime";
 import { type AppendOptions, append, encodeCondition } from "./append.js";
 import { copyOf } from "./arguments.js";
 import { commandOf, firstResult, warnIfUnchecked } from "./command.js";
@@ -44,7 +45,8 @@ export async function decide<S, E extends EventShape>(
   if (conflictsWith !== undefined) checkConflictTypes(conflictsWith, session.events);
   const run = (waitForTurn?: WaitForTurn) =>
     decideInTurn(session, decider, options, decision, waitForTurn);
-  return stream === undefined || query ? run() : session.decisions.run(stream, run);
+  const takesTurns = callsShareWork && stream !== undefined && !query;
+  return takesTurns ? session.decisions.run(stream, run) : run();
 }
 
 async function decideInTurn<S, E extends EventShape>(
@@ -139,13 +141,10 @@ async function decideInTurn<S, E extends EventShape>(
     try {
       const guarded = [...writes, ...(condition ? [condition] : narrowed)];
       const target = { stream, expect, commandId, causedBy, ...call };
-      const done = await append(
-        session,
-        guarded,
-        target,
-        last ? { ...command?.mark, last } : command?.mark,
-      );
-      if (command && done.repeated) await warnIfUnchecked(transport, command, done, call);
+      const mark = last ? { ...command?.mark, last } : command?.mark;
+      const done = await append(session, guarded, target, mark, async (stored) => {
+        if (command && stored.repeated) await warnIfUnchecked(transport, command, stored, call);
+      });
       return { ...done, partial };
     } catch (error) {
       if (last && decider.onPartial && isKind(error, "program")) {

@@ -162,6 +162,12 @@ export class UnknownError extends FirnError {
   static override readonly retry = "same-ids";
 }
 
+/** The error for whatever goes wrong after a change has left. */
+export function unknownOutcome(ids: string[] | undefined, cause: unknown): UnknownError {
+  const message = `the change may have been made; retry it with the same ids (${String(cause)})`;
+  return new UnknownError(message, { ids, cause });
+}
+
 export class DamagedError extends FirnError {
   static override readonly kind = "damaged";
 }

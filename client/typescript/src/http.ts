@@ -1,15 +1,12 @@
+import { dropIdleConnections, startExchange } from "#runtime";
 import { type FirnError, UnauthenticatedError, UnavailableError, UnknownError } from "./errors.js";
 import { type Exchange, NotSent, type Reply, type Request } from "./exchange.js";
-import { dropIdleFetchConnections, watchFetchConnections } from "./fetch-connections.js";
-import { isFetchUntouched } from "./global-fetch.js";
-import { Pool } from "./pool.js";
-import { hasResponseParser } from "./response-parser.js";
 import { type Fetch, viaFetch } from "./via-fetch.js";
 
 const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
 const silenceMaxMs = 300_000; // for a request without a limit, as in Node.js's fetch
 
-/** Sends single requests, by the cheapest way that bypasses nothing the program has set up. */
+/** Sends single requests, through the program's `fetch` if it has given one. */
 export class Http {
   readonly #fetch: Fetch | undefined;
   /** A node has answered, so the client's TLS settings are right. */
@@ -19,17 +16,8 @@ export class Http {
     this.#fetch = fetch;
   }
 
-  /** The program's own code may see each request, and change it. */
-  get isIntercepted(): boolean {
-    return this.#fetch !== undefined || !isFetchUntouched();
-  }
-
   start(request: Request): Exchange {
-    const isDirect = !request.streaming && !this.isIntercepted;
-    const pool = isDirect && hasResponseParser() ? Pool.of(request.address) : undefined;
-    if (pool) return pool.start(request);
-    watchFetchConnections(request.address);
-    return viaFetch(this.#fetch ?? globalThis.fetch, request);
+    return this.#fetch ? viaFetch(request, this.#fetch) : startExchange(request);
   }
 
   /** Waits for a reply for at most `ms`. Throws only a `FirnError`. */
@@ -43,7 +31,8 @@ export class Http {
       this.#reached = true;
       return reply;
     } catch (thrown) {
-      if (!signal?.aborted) this.dropIdle(address);
+      // After one connection has failed, the idle ones must not cost an attempt each.
+      if (!signal?.aborted) dropIdleConnections(address);
       throw networkError(thrown, this.#reached);
     } finally {
       clearTimeout(timer);
@@ -54,15 +43,9 @@ export class Http {
   send(request: Request, ms: number, signal?: AbortSignal): Promise<Reply> {
     return this.finish(request.address, this.start(request), ms, signal);
   }
-
-  /** After one connection has failed, the idle ones must not cost an attempt each. */
-  dropIdle(address: string): void {
-    Pool.dropIdle(address);
-    dropIdleFetchConnections(address);
-  }
 }
 
-/** Only Node.js says why a request failed. In a browser any request may have arrived. */
+/** Not every runtime says why a request failed. In a browser any request may have arrived. */
 function networkError(thrown: unknown, reached: boolean): FirnError {
   const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";

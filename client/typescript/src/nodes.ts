@@ -1,4 +1,6 @@
+import { callsShareWork } from "#runtime";
 import { Cluster, knownId, type Members, type Probe, type Shown, type Store } from "./cluster.js";
+import { environmentVariable } from "./environment.js";
 import { type FirnError, InvalidError, isKind, UnavailableError } from "./errors.js";
 import { Surveys } from "./survey.js";
 import { versionError, versionUnchecked } from "./version.js";
@@ -18,21 +20,21 @@ export class Nodes {
   readonly #warn: (warning: FirnWarning) => void;
   /** The addresses that have passed `check`. */
   readonly #checked = new Set<string>();
-  #checking: { probe: Probe; address: string; done: Promise<void> } | undefined;
+  readonly #checking = new SharedTask();
   #hasWarned = false;
   #learned: string[] = [];
   #members: Members | undefined;
   #learning: Promise<void> | undefined;
   #learnedAt = Number.NEGATIVE_INFINITY;
   #current: string;
-  #leaving: { probe: Probe; address: string; done: Promise<void> } | undefined;
+  readonly #leaving = new SharedTask();
 
   constructor(
     addresses: string | readonly string[] | undefined,
     clusterId: string | undefined,
     warn: (warning: FirnWarning) => void,
   ) {
-    const given = addresses ?? (globalThis.process?.env?.FIRN_URL || local);
+    const given = addresses ?? (environmentVariable("FIRN_URL") || local);
     this.#given = (typeof given === "string" ? given.split(",") : given).map(normalize);
     const [first] = this.#given;
     if (first === undefined) throw new InvalidError("there are no addresses; pass at least one");
@@ -66,13 +68,7 @@ export class Nodes {
   /** Before an address gets its first request, makes sure of its cluster and its version. */
   check(probe: Probe, address: string): Promise<void> | undefined {
     if (this.#checked.has(address)) return undefined;
-    const checking = this.#checking;
-    if (checking?.probe === probe && checking.address === address) return checking.done;
-    const done = this.#check(probe, address).finally(() => {
-      if (this.#checking?.done === done) this.#checking = undefined;
-    });
-    this.#checking = { probe, address, done };
-    return done;
+    return this.#checking.join(probe, address, () => this.#check(probe, address));
   }
 
   async #check(probe: Probe, address: string): Promise<void> {
@@ -97,7 +93,8 @@ export class Nodes {
   answered(probe: Probe, address: string): void {
     if (performance.now() - this.#learnedAt < refreshMs) return;
     this.#learnedAt = performance.now();
-    this.#learning = this.#learn(probe, address);
+    const learning = this.#learn(probe, address);
+    if (callsShareWork) this.#learning = learning;
   }
 
   /** Is pending while the client is finding out which cluster and history are its own. */
@@ -121,13 +118,7 @@ export class Nodes {
     if (!error || error.kind === "unavailable" || error.retry === "same-ids")
       this.#checked.delete(address);
     // The appends of a shared request fail together, and must not each probe the other nodes.
-    const leaving = this.#leaving;
-    if (leaving?.probe === probe && leaving.address === address) return leaving.done;
-    const done = this.#leave(probe, address).finally(() => {
-      if (this.#leaving?.done === done) this.#leaving = undefined;
-    });
-    this.#leaving = { probe, address, done };
-    return done;
+    return this.#leaving.join(probe, address, () => this.#leave(probe, address));
   }
 
   async #leave(probe: Probe, address: string): Promise<void> {
@@ -176,6 +167,21 @@ export class Nodes {
       return new UnavailableError("the node has not joined a cluster yet");
     }
     return versionError(members.version);
+  }
+}
+
+/** Lets concurrent calls with the same user and address wait for one task. */
+class SharedTask {
+  #running: { probe: Probe; address: string; done: Promise<void> } | undefined;
+
+  join(probe: Probe, address: string, start: () => Promise<void>): Promise<void> {
+    const running = this.#running;
+    if (running?.probe === probe && running.address === address) return running.done;
+    const done = start().finally(() => {
+      if (this.#running?.done === done) this.#running = undefined;
+    });
+    if (callsShareWork) this.#running = { probe, address, done };
+    return done;
   }
 }
 

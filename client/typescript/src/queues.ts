@@ -1,6 +1,6 @@
 // Lets the decisions for one stream take turns, so that they do not conflict with each other.
 
-import { newLocalStorage } from "./cause.js";
+import { newLocalStorage } from "#runtime";
 import { TimeoutError } from "./errors.js";
 import { waitAtMost } from "./time.js";
 

@@ -51,6 +51,10 @@ export function streamByStream(events: readonly Wire[]): Wire[] {
   return [...byStream.values()].flat();
 }
 
+export function idsOf({ events, schedules }: Body): string[] {
+  return [...streamByStream(events), ...schedules].map((part) => String(part.id));
+}
+
 /** Sends an append with the ids of its cause, and after id-reused in each of its earlier forms. */
 export async function sendWithCause(
   { transport, events: declared }: Session,
@@ -59,7 +63,7 @@ export async function sendWithCause(
   call: CallOptions,
   mark: CommandMark | undefined,
 ): Promise<Wire> {
-  const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
+  const ids = idsOf(given);
   const send = async (form: Body) => {
     const body = jsonOf(mark ? { ...form, command: mark } : form);
     const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);

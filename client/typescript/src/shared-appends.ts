@@ -43,9 +43,8 @@ export class SharedAppends {
     const { request, clusterId } = append;
     const { address, headers, body = "" } = request;
     const bytes = body.length > lineBytesMax ? body.length : utf8Length(body);
-    if (bytes > lineBytesMax || body.includes("\n") || this.#isPaused(address)) {
-      return this.#http.start(request);
-    }
+    const isPaused = performance.now() < (this.#pausedUntil.get(address) ?? 0);
+    if (bytes > lineBytesMax || body.includes("\n") || isPaused) return this.#http.start(request);
     const key = `${address} ${clusterId} ${headers[historyHeader]} ${headers.Authorization}`;
     let route = this.#routes.get(key);
     if (!route) {
@@ -56,11 +55,6 @@ export class SharedAppends {
       this.#routes.set(key, route);
     }
     return route.add(new Line(append, bytes + 1));
-  }
-
-  #isPaused(address: string): boolean {
-    const until = this.#pausedUntil.get(address);
-    return until !== undefined && performance.now() < until;
   }
 }
 

@@ -2,6 +2,7 @@
 //
 // Calls start the surveys, so an idle client makes none. A call waits long only if the choice may change.
 
+import { callsShareWork } from "#runtime";
 import type { Cluster, Probe, Shown } from "./cluster.js";
 import { UnavailableError } from "./errors.js";
 import { Lineage } from "./lineage.js";
@@ -67,6 +68,7 @@ export class Surveys {
     const isNeeded = hasOthers || this.#mismatch || this.lineage.conflict;
     const isDue = isNeeded && performance.now() - this.#askedAt >= intervalMs;
     if (!isDue && !this.#doubt) return undefined;
+    if (!callsShareWork) return this.#run(probe);
     this.#running ??= {
       probe,
       done: this.#run(probe).finally(() => {

@@ -163,7 +163,7 @@ export function backOff(tries: number, signal?: AbortSignal): Promise<void> {
 
 /** Waits for a promise, but no longer than the time or until the signal is aborted. */
 export async function waitAtMost(promise: Promise<void>, ms: number, signal?: AbortSignal) {
-  if (signal?.aborted) return;
+  if (signal?.aborted) return void promise.catch(() => {}); // nobody else may be waiting for it
   const done = new AbortController();
   const abort = () => done.abort();
   signal?.addEventListener("abort", abort);

@@ -1,3 +1,4 @@
+import { callsShareWork } from "#runtime";
 import { type FirnError, UnauthenticatedError, UnavailableError } from "./errors.js";
 import { pause, timerMaxMs } from "./time.js";
 
@@ -37,28 +38,34 @@ export class TokenSource {
   readonly #function: TokenFunction;
   readonly #timeout: number;
   readonly #waiting = new Set<() => void>();
-  #kept: Token | undefined;
+  readonly #last: { token?: Token };
   #failure: FirnError | undefined; // of the function's last call
   #nextCall = 0; // no call begins earlier
 
-  constructor(tokenFunction: TokenFunction, timeout: number) {
+  constructor(tokenFunction: TokenFunction, timeout: number, last: { token?: Token } = {}) {
     this.#function = tokenFunction;
     this.#timeout = timeout;
+    this.#last = last;
+  }
+
+  /** Where calls share no work, an operation shares the token but calls the function itself. */
+  forOperation(): TokenSource {
+    return callsShareWork ? this : new TokenSource(this.#function, this.#timeout, this.#last);
   }
 
   get kept(): Token | undefined {
-    return this.#kept;
+    return this.#last.token;
   }
 
   /** There is no token to send. */
   get empty(): boolean {
-    return this.#kept?.refused ?? true;
+    return this.#last.token?.refused ?? true;
   }
 
   /** Waits for the next token. Returns why there is none, after one failure or at the deadline. */
   async next(deadline: number, signal: AbortSignal | undefined): Promise<FirnError | undefined> {
-    const [old, earlierFailure] = [this.#kept, this.#failure];
-    while (this.#kept === old) {
+    const [old, earlierFailure] = [this.#last.token, this.#failure];
+    while (this.#last.token === old) {
       if (this.#failure !== earlierFailure) return this.#failure;
       if (signal?.aborted || performance.now() >= deadline) {
         if (this.#failure?.retry === "safe") return this.#failure;
@@ -79,10 +86,13 @@ export class TokenSource {
 
   /** Starts a call of the function if `old` is still kept and a call is due. */
   renew(old: Token | undefined): void {
-    if (this.#kept !== old || performance.now() < this.#nextCall) return;
+    if (this.#last.token !== old || performance.now() < this.#nextCall) return;
     // A call that hangs must not block the client for good.
     this.#nextCall = performance.now() + Math.max(this.#timeout, pauseMs);
-    void this.#call().then((result) => this.#finish(old, result));
+    void this.#call().then((result) => {
+      this.#finish(old, result);
+      for (const wake of this.#waiting) wake();
+    });
   }
 
   async #call(): Promise<string | FirnError> {
@@ -100,14 +110,13 @@ export class TokenSource {
   }
 
   #finish(old: Token | undefined, result: string | FirnError): void {
-    if (this.#kept !== old) return; // a later call was faster
+    if (this.#last.token !== old) return; // a later call was faster
     this.#nextCall = performance.now() + pauseMs;
     this.#failure = undefined;
     if (typeof result !== "string") this.#failure = result;
-    else if (old) this.#kept = new Token(result, performance.now() + trialMs);
+    else if (old) this.#last.token = new Token(result, performance.now() + trialMs);
     // The first token may come from a cache, and be replaced at once.
-    else [this.#kept, this.#nextCall] = [new Token(result), 0];
-    for (const wake of this.#waiting) wake();
+    else [this.#last.token, this.#nextCall] = [new Token(result), 0];
   }
 }
 

@@ -1,3 +1,4 @@
+import { callsShareWork, commonHeaders, dropIdleConnections } from "#runtime";
 import { checkpointHeader, checkpointsOf } from "./checkpoints.js";
 import {
   clusterParam,
@@ -9,6 +10,7 @@ import {
   type Shown,
   type Store,
 } from "./cluster.js";
+import { environmentVariable } from "./environment.js";
 import {
   errorOf,
   FirnError,
@@ -19,11 +21,12 @@ import {
   UnavailableError,
   UnknownError,
   UnsupportedError,
+  unknownOutcome,
 } from "./errors.js";
 import { isSuccess, type Reply, type Request } from "./exchange.js";
 import { Http } from "./http.js";
 import { newId } from "./ids.js";
-import { parseJson, stringifyJson } from "./json.js";
+import { isObject, parseJson, stringifyJson } from "./json.js";
 import { Nodes } from "./nodes.js";
 import { paramLists, queryString } from "./query-string.js";
 import { notShared, SharedAppends } from "./shared-appends.js";
@@ -32,7 +35,7 @@ import { isTokenText, type Token, type TokenFunction, TokenSource } from "./toke
 import { type Turn, Turns } from "./turns.js";
 import type { AsOf, CallOptions } from "./types.js";
 import { OldNode } from "./version.js";
-import { type FirnWarning, warnOnConsole } from "./warnings.js";
+import { type FirnWarning, logFailures, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
 export interface TransportOptions {
@@ -120,10 +123,9 @@ export class Transport {
   readonly #http: Http;
   readonly #appends: SharedAppends;
   readonly #queues: Map<string, Turns>;
-  readonly #options: TransportOptions;
-  readonly #defaultToken: string | undefined;
-  /** From withToken. It takes the place of the token in the options. */
-  readonly #userToken: string | TokenFunction | undefined;
+  readonly #onRetry: (error: FirnError, address: string) => void;
+  /** A transport has at most one of these two. */
+  readonly #fixedToken: string | undefined;
   readonly #source: TokenSource | undefined;
   /** See forOperation. */
   #beganIn: Store = {};
@@ -141,24 +143,23 @@ export class Transport {
       this.#http = shared.#http;
       this.#appends = shared.#appends;
       this.#queues = shared.#queues;
-      this.#options = options;
-      this.#defaultToken = shared.#defaultToken;
-      this.#userToken = userToken ?? shared.#userToken;
-      this.#source = userToken ? this.#sourceOf(userToken) : shared.#source;
+      this.#onRetry = shared.#onRetry;
+      this.#fixedToken = userToken ? textOf(userToken) : shared.#fixedToken;
+      this.#source = userToken ? this.#sourceOf(userToken) : shared.#source?.forOperation();
       this.probe = userToken ? this.#probe.bind(this) : shared.probe;
       return;
     }
     this.#http = new Http(options.fetch);
     this.#appends = new SharedAppends(this.#http);
     this.#queues = new Map();
-    this.warn = options.onWarning ?? warnOnConsole();
-    const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
+    this.warn = logFailures("onWarning", options.onWarning ?? warnOnConsole());
+    this.#onRetry = logFailures("onRetry", options.onRetry);
+    const fallback = options.fetch ? undefined : environmentVariable("FIRN_TOKEN")?.trim();
     const token = options.token ?? fallback;
     if (token && typeof token !== "function" && !isTokenText(token)) {
       throw new InvalidError("the token has spaces, a line break or non-ASCII text; trim it");
     }
-    this.#options = options;
-    this.#defaultToken = fallback;
+    this.#fixedToken = textOf(token);
     this.timeout = options.timeout ?? 30_000;
     this.#source = this.#sourceOf(token);
     this.probe = this.#probe.bind(this);
@@ -177,7 +178,7 @@ export class Transport {
         'the token is missing, or has blanks or non-ASCII text; pass only the token, without "Bearer"',
       );
     }
-    return new Transport(undefined, this.#options, this, token);
+    return new Transport(undefined, {}, this, token);
   }
 
   /**
@@ -185,7 +186,7 @@ export class Transport {
    * The positions, tokens and outcomes of one mean nothing in the other.
    */
   forOperation(): Transport {
-    return new Transport(undefined, this.#options, this);
+    return new Transport(undefined, {}, this);
   }
 
   /** For a stream, which makes no calls. Throws once the client has left its history. */
@@ -198,7 +199,7 @@ export class Transport {
   async leave(stream: Response): Promise<void> {
     const address = streams.get(stream)?.address;
     if (!address) return;
-    this.#http.dropIdle(address);
+    dropIdleConnections(address);
     await this.nodes.failed(this.probe, address);
   }
 
@@ -233,42 +234,34 @@ export class Transport {
     let old: Map<string, OldNode> | undefined; // the addresses that are too old
     let patience = call.long ? timeoutMaxMs : (call.patienceMs ?? patienceDefaultMs);
     let mayBeDone = false;
-    const unknown = (cause: unknown) =>
-      new UnknownError(`the change may have been made; retry it with the same ids (${cause})`, {
-        ids: call.ids,
-        cause,
-      });
+    // Once an attempt may have arrived, no error must say that nothing was done.
+    const outcome = (error: unknown) => (mayBeDone ? unknownOutcome(call.ids, error) : error);
 
     const turns = this.#turns(call);
     let refused: { text: string; error: FirnError } | undefined; // the last attempt's token
     for (let tries = 1; ; tries++) {
       const failure = this.#source?.empty && (await this.#source.next(deadline, signal));
       if (failure) {
-        if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
-        if (failure.retry === "no") throw mayBeDone ? unknown(failure) : failure;
+        if (signal?.aborted) throw outcome(signal.reason);
+        if (failure.retry === "no") throw outcome(failure);
         if (performance.now() >= deadline) {
           const message = [...failures.values(), failure.message].join("; ");
-          const error = new UnavailableError(message, { cause: failure.cause });
-          throw mayBeDone ? unknown(error) : error;
+          throw outcome(new UnavailableError(message, { cause: failure.cause }));
         }
-        this.#options.onRetry?.(failure, this.nodes.current);
+        this.#onRetry(failure, this.nodes.current);
         continue;
       }
       const identifying = this.nodes.identifying(this.probe);
       if (identifying) await waitAtMost(identifying, deadline - performance.now(), signal);
       const { conflict } = this.nodes.surveys.lineage;
-      if (conflict && isChange(call)) {
-        const error = new UnavailableError(conflict);
-        throw mayBeDone ? unknown(error) : error;
-      }
+      if (conflict && isChange(call)) throw outcome(new UnavailableError(conflict));
       const turn =
         turns && (turns.take() ?? (await turns.wait(deadline - performance.now(), signal)));
       if ((turns && !turn) || signal?.aborted) {
         turn?.end();
         const crowded = `too many calls of /v1/${call.path} were waiting; send fewer, or raise the timeout`;
         const message = [...failures.values(), crowded].join("; ");
-        const reason = signal?.aborted ? signal.reason : new UnavailableError(message);
-        throw mayBeDone ? unknown(reason) : reason;
+        throw outcome(signal?.aborted ? signal.reason : new UnavailableError(message));
       }
       const address = this.nodes.current;
       let { store } = this.nodes;
@@ -299,8 +292,8 @@ export class Transport {
         this.nodes.answered(this.probe, address);
         return answer;
       } catch (thrown) {
-        if (!(thrown instanceof FirnError)) throw thrown;
-        error = thrown;
+        if (thrown instanceof FirnError) error = thrown;
+        else throw call.ids ? unknownOutcome(call.ids, thrown) : thrown;
       } finally {
         turn?.end();
       }
@@ -320,7 +313,7 @@ export class Transport {
           if (error.status !== 401) this.#bindTo(store);
           this.nodes.answered(this.probe, address);
         }
-        throw mayBeDone && !conclusive.has(error.kind) ? unknown(error) : error;
+        throw conclusive.has(error.kind) ? error : outcome(error);
       }
       if (call.unrepeatable && error.retry === "same-ids") {
         if (!signal?.aborted) await this.nodes.failed(this.probe, address, error);
@@ -339,23 +332,22 @@ export class Transport {
         await this.nodes.failed(this.probe, address, error);
         await backOff(tries, signal);
       }
-      if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
+      if (signal?.aborted) throw outcome(signal.reason);
       if (error instanceof OldNode) old = new Map(old).set(address, error);
       const [refusal] = old?.values() ?? [];
       const areAllOld = this.nodes.given.every((given) => old?.has(given));
       // The next address has failed before, so the other members were tried too.
       if (refusal && areAllOld && failures.has(this.nodes.current)) {
-        error = new UnsupportedError(refusal.message);
-        throw mayBeDone ? unknown(error) : error;
+        throw outcome(new UnsupportedError(refusal.message));
       }
       if (performance.now() >= deadline) {
         if (error.status === undefined || error.retry !== "safe") {
           const message = `no node answered in ${timeout} ms; check the addresses and that Firn is running: ${[...failures.values()].join("; ")}`;
           error = new UnavailableError(message, { cause: error });
         }
-        throw mayBeDone ? unknown(error) : error;
+        throw outcome(error);
       }
-      this.#options.onRetry?.(error, address);
+      this.#onRetry(error, address);
     }
   }
 
@@ -365,7 +357,7 @@ export class Transport {
    */
   #turns(call: Call): Turns | undefined {
     const [route = ""] = call.path.split("/");
-    if (call.waitMs || call.long || route === "groups") return undefined;
+    if (!callsShareWork || call.waitMs || call.long || route === "groups") return undefined;
     const name = call.params?.["wait-for"] ? `${route} with waitFor` : route;
     if (!this.#queues.has(name)) this.#queues.set(name, new Turns());
     return this.#queues.get(name);
@@ -383,11 +375,9 @@ export class Transport {
     }
   }
 
-  /** A program's `fetch` may name another user for each call, and a request has only one. */
-  #hasOneUser(headers: Record<string, string>): boolean {
-    return (
-      headers.Authorization !== undefined || this.nodes.hasNoUsers || !this.#http.isIntercepted
-    );
+  /** A program's `fetch` may name another user for each call. A request has one. */
+  #mayShare(headers: Record<string, string>): boolean {
+    return callsShareWork && (headers.Authorization !== undefined || this.nodes.hasNoUsers);
   }
 
   /** Asks one node once. An append may give `notShared`. */
@@ -420,7 +410,7 @@ export class Transport {
     const http = this.#http;
     const ms = timeoutMs + (waitMs ?? 0) + graceMs;
     let reply: Reply;
-    if (path === "append" && this.#hasOneUser(headers)) {
+    if (path === "append" && this.#mayShare(headers)) {
       const exchange = this.#appends.start({ request, clusterId, timeoutMs, turn });
       reply = await http.finish(address, exchange, ms, signal);
       if (reply === notShared) return reply as T;
@@ -481,16 +471,16 @@ export class Transport {
     }
   }
 
-  get #fixedToken(): string | undefined {
-    const token = this.#userToken ?? this.#options.token ?? this.#defaultToken;
-    return typeof token === "function" ? undefined : token;
-  }
-
   #headers(token: string | undefined, { history }: Store): Record<string, string> {
-    const headers: Record<string, string> = token ? { Authorization: `Bearer ${token}` } : {};
+    const headers: Record<string, string> = { ...commonHeaders };
+    if (token) headers.Authorization = `Bearer ${token}`;
     if (history) headers[historyHeader] = history;
     return headers;
   }
+}
+
+function textOf(token: TransportOptions["token"]): string | undefined {
+  return typeof token === "function" ? undefined : token;
 }
 
 /** A worker that could not acknowledge must not take events either. */
@@ -524,15 +514,18 @@ function contentOf(reply: Reply): unknown {
   const { status, text, value, stream } = reply;
   if (!isSuccess(reply)) throw errorOf(text, status);
   try {
-    return stream ?? value ?? parseJson(text);
+    const content = stream ?? value ?? parseJson(text);
+    if (content) return content;
   } catch {
-    throw errorOf(text, status);
+    // It is not from Firn's API.
   }
+  throw errorOf(text, status);
 }
 
 function membersIn(reply: Reply): Members | undefined {
   const body = bodyOf(reply);
-  return isSuccess(reply) && Array.isArray(body?.nodes) ? (body as Members) : undefined;
+  const hasNodes = Array.isArray(body?.nodes) && body.nodes.every(isObject);
+  return isSuccess(reply) && hasNodes ? (body as Members) : undefined;
 }
 
 function bodyOf(reply: Reply): Partial<Members> | undefined {

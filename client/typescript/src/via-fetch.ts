@@ -3,7 +3,7 @@ import type { Exchange, Reply, Request } from "./exchange.js";
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
-export function viaFetch(fetch: Fetch, request: Request): Exchange {
+export function viaFetch(request: Request, fetch: Fetch = globalThis.fetch): Exchange {
   const controller = new AbortController();
   const reply = replyTo(fetch, request, controller.signal);
   return { reply, abort: (reason) => controller.abort(reason) };

@@ -202,7 +202,7 @@ export class Worker<E extends EventShape> {
       const reason = reasonOf(error);
       if (error instanceof NotNow) {
         const where = `position ${event.position} of ${JSON.stringify(event.stream)}`;
-        if (this.#options.onError) this.#options.onError(error, event);
+        if (this.#options.onError) this.#report(error, event);
         else
           console.warn(
             "firn: %s",
@@ -232,8 +232,11 @@ export class Worker<E extends EventShape> {
   }
 
   #report(error: unknown, event?: Recorded): void {
-    if (this.#options.onError) this.#options.onError(error, event);
-    else console.error("firn: %s:", this.#api.path, error);
+    if (!this.#options.onError) return void console.error("firn: %s:", this.#api.path, error);
+    // An async function that fails ends the worker, like one that throws.
+    Promise.resolve(this.#options.onError(error, event)).catch((thrown) => {
+      this.#failure ??= { error: thrown };
+    });
   }
 }
 

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile } from "node:fs/promises";
-import { basename } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { startFirn } from "@firndb/client/testing";
 import { serve } from "./helpers.js";
 
-const page = `<!doctype html><script type="module">
+const page = `<!doctype html>
+<script type="importmap">{ "imports": { "#runtime": "/runtime/browser.js" } }</script>
+<script type="module">
 const report = (body) => fetch("/report", { method: "POST", body });
 try {
   const { correlated, Decimal, Firn, stringifyJson } = await import("/index.js");
@@ -45,7 +46,7 @@ test("the package works in Chromium, from another origin", { timeout: 60_000 }, 
     report = resolve;
   });
   const origin = await serve(t, async (request, response) => {
-    const name = basename(request.url ?? "");
+    const name = String(request.url).slice(1);
     if (name === "report") {
       report(text(request).finally(() => response.end()));
     } else if (name.endsWith(".js")) {

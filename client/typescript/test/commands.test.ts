@@ -207,3 +207,19 @@ test("a constraint's refusal is typed, and the append is sent once", async () =>
   assert.deepEqual(refusal.constraint, { name: "positive", fold: "guarded", stream, index: 0 });
   assert.equal(appends, 1);
 });
+
+test("a decision is unknown if the node is lost after it has answered the append", async () => {
+  const commandId = newId();
+  let isStored = false;
+  const losing = new Firn(addresses, {
+    async fetch(url, init) {
+      if (isStored) return Response.json({ kind: "unavailable", final: true }, { status: 503 });
+      isStored = url.includes("/v1/append?");
+      if (isStored) await (await fetch(url, init)).text(); // the answer is that of a retry
+      return fetch(url, init);
+    },
+  });
+  const options = { stream: "lost-1", commandId, commandInput: 1 };
+  const deciding = losing.decide(counter, options, () => [{ type: "A" }]);
+  await assert.rejects(deciding, { kind: "unknown", ids: [await deriveId(commandId, 0)] });
+});

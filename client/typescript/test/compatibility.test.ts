@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import type { Condition, EventShape, Firn, Query, ReadOptions, Write } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
-import { all } from "./helpers.js";
+import { all, bundle } from "./helpers.js";
 
 type Door = { type: "Opened" } | { type: "Closed" };
 
@@ -38,9 +38,8 @@ test("a client with its own union takes any strings as names of types", async ()
 });
 
 const withoutAmbientIds = `
-delete process.getBuiltinModule;
-const { correlated, Firn } = await import("@firndb/client");
-const firn = new Firn(process.argv[1]);
+import { correlated, Firn } from "@firndb/client";
+const firn = new Firn(process.argv[2]);
 await firn.append("early-1", [{ type: "A" }]);
 await firn.declareGroup("early", { category: "early" });
 const stop = new AbortController();
@@ -56,8 +55,9 @@ try {
   console.log(error.message);
 }`;
 
-test("a runtime without process.getBuiltinModule behaves as a browser", async () => {
-  const args = ["--input-type=module", "--eval", withoutAmbientIds, String(addresses[0])];
+test("a bundle for browsers propagates no ids", async () => {
+  const program = bundle(withoutAmbientIds, "--platform=browser", "--format=esm");
+  const args = [program, String(addresses[0])];
   const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 50_000 });
   assert.match(stdout, /^false\ntrue\n.*AsyncLocalStorage.*pass the causedBy option/);
   const { engines } = JSON.parse(readFileSync("node_modules/@firndb/client/package.json", "utf8"));

@@ -1,20 +1,19 @@
-// The client's own connections, when it uses fetch instead, and what a dead connection costs.
+// Node.js's transport: what a program has set up for it, and what a dead connection costs.
 
 import assert from "node:assert/strict";
-import { execFile, execFileSync } from "node:child_process";
-import diagnostics from "node:diagnostics_channel";
+import { execFileSync } from "node:child_process";
 import dns from "node:dns";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
-import { createServer as createTlsServer } from "node:https";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { createSecureServer } from "node:http2";
+import net, { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
-import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { Firn } from "@firndb/client";
-import { serve, transports } from "./helpers.js";
+import { runModule, serve, transports } from "./helpers.js";
 
 const body = '{"position":7}';
 const position = async (firn: Firn) => (await firn.head()).position;
@@ -34,6 +33,25 @@ async function serveBytes(t: TestContext, answer: (socket: Socket) => void): Pro
   await once(server.listen(0, "127.0.0.1"), "listening");
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
+
+test("a response that is cut short, or is not HTTP, is a failed attempt", async (t) => {
+  const responses = [
+    `HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"position":1}`,
+    `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\ne\r\n{"position":1}\r\n`,
+    "SSH-2.0\r\n",
+    "",
+  ];
+  const good = `HTTP/1.0 200 OK\r\n\r\n${body}`;
+  const address = await serveBytes(t, (socket) => socket.end(responses.shift() ?? good));
+  assert.equal(await position(new Firn(address)), 7);
+});
+
+test("a line break in a header is not sent", async (t) => {
+  const address = await serve(t, () => assert.fail("it was sent"));
+  const token = "a\r\nX-Admin: yes";
+  assert.throws(() => new Firn(address, { token }), /a line break/);
+  await assert.rejects(new Firn(address, { token: () => token }).head(), /invalid characters/);
+});
 
 test("a response may have any framing", async (t) => {
   const sized = `Content-Length: ${body.length}\r\n\r\n${body}`;
@@ -55,18 +73,6 @@ test("a response may have any framing", async (t) => {
   }
 });
 
-test("a response that is cut short, or is not HTTP, is a failed attempt", async (t) => {
-  const responses = [
-    `HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"position":1}`,
-    `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\ne\r\n{"position":1}\r\n`,
-    "SSH-2.0\r\n",
-    "",
-  ];
-  const good = `HTTP/1.0 200 OK\r\n\r\n${body}`;
-  const address = await serveBytes(t, (socket) => socket.end(responses.shift() ?? good));
-  assert.equal(await position(new Firn(address)), 7);
-});
-
 test("the cluster's header is found among many", async (t) => {
   const head = `HTTP/1.0 200 OK\r\nfirn-cluster-id: other\r\n${"A: b\r\n".repeat(100)}\r\n`;
   const address = await serveBytes(t, (socket) => socket.end(head + body));
@@ -78,45 +84,51 @@ test("the cluster's header is found among many", async (t) => {
   );
 });
 
-test("a line break in a header is not sent", async (t) => {
-  const address = await serve(t, () => assert.fail("it was sent"));
-  const token = "a\r\nX-Admin: yes";
-  assert.throws(() => new Firn(address, { token }), /a line break/);
-  await assert.rejects(new Firn(address, { token: () => token }).head(), /invalid characters/);
+test("a request has the address's path, and a User-Agent", async (t) => {
+  const address = await serve(t, ({ url, headers }, response) => {
+    const isRight = url?.startsWith("/base/v1/") && headers["user-agent"] === "firn-typescript";
+    response.writeHead(isRight ? 200 : 403).end(body);
+  });
+  assert.equal(await position(new Firn(`${address}/base`)), 7);
 });
 
-test("nothing that a program has done to fetch is bypassed", async (t) => {
-  let usedFetch = false;
-  const address = await serve(t, (request, response) => {
-    if (request.url?.startsWith("/base/v1/head?")) usedFetch = "sec-fetch-mode" in request.headers;
-    response.end(body);
+test("a character may be split between two reads", async (t) => {
+  const bytes = Buffer.from('HTTP/1.0 200 OK\r\n\r\n{"history":"€"}');
+  const address = await serveBytes(t, (socket) => {
+    socket.write(bytes.subarray(0, -3));
+    setTimeout(() => socket.end(bytes.subarray(-3)), 20);
   });
-  const firn = new Firn(`${address}/base`);
-  const usesFetch = async () => (await position(firn)) && usedFetch;
-  await fetch(address);
-  assert.equal(await usesFetch(), false);
+  assert.equal((await new Firn(address).head()).history, "€");
+});
 
-  const wrapped = t.mock.method(globalThis, "fetch");
-  assert.equal(await usesFetch(), true);
-  wrapped.mock.restore();
+test("Node.js's proxy settings apply", async (t) => {
+  const node = await serve(t, (_, response) => response.end(body));
+  const proxy = await serve(t, (_, response) => response.end('{"position":8}'));
+  const program = `
+    import { Firn } from "@firndb/client";
+    console.log((await new Firn("${node}").head()).position);`;
+  const env = { NODE_USE_ENV_PROXY: "1", http_proxy: proxy, no_proxy: "", NO_PROXY: "" };
+  assert.equal(await runModule(program, env), "8\n");
+});
 
-  const listener = () => {};
-  diagnostics.subscribe("undici:request:create", listener);
-  assert.equal(await usesFetch(), true);
-  diagnostics.unsubscribe("undici:request:create", listener);
-
-  // This is what undici's setGlobalDispatcher does.
-  const globals = globalThis as unknown as Record<symbol, object>;
-  const keys = [1, 2].map((n) => Symbol.for(`undici.globalDispatcher.${n}`));
-  const key = keys.filter((each) => each in globals).at(-1) as symbol;
-  const original = globals[key] as object;
-  const Agent = original.constructor as new (options?: object) => object;
-  class ProxyAgent extends Agent {}
-  for (const dispatcher of [new Agent({ connect: { ca: [] } }), new ProxyAgent()]) {
-    globals[key] = dispatcher;
-    assert.equal(await usesFetch().finally(() => (globals[key] = original)), true);
-  }
-  assert.equal(await usesFetch(), false);
+test("an append that gives up before it has a connection is never sent", async (t) => {
+  const paths: string[] = [];
+  const address = await serve(t, ({ url }, response) => {
+    paths.push(String(url?.split("?")[0]));
+    response.setHeader("Connection", "close").end(body);
+  });
+  const firn = new Firn(address);
+  await position(firn);
+  const giveUp = new AbortController();
+  const closed = Promise.withResolvers();
+  t.mock.method(net, "connect", (options: net.NetConnectOpts) => {
+    queueMicrotask(() => giveUp.abort());
+    return net.createConnection(options).on("close", closed.resolve);
+  });
+  const appending = firn.append("a", [{ type: "A" }], { signal: giveUp.signal });
+  await assert.rejects(appending, (error) => error === giveUp.signal.reason);
+  await closed.promise;
+  assert.ok(!paths.includes("/v1/append"));
 });
 
 test("TLS checks the certificate, and an idle connection keeps no process alive", async (t) => {
@@ -127,31 +139,28 @@ test("TLS checks the certificate, and an idle connection keeps no process alive"
   execFileSync("openssl", `${request} ${names} -keyout ${key} -out ${cert}`.split(" "), {
     stdio: "pipe",
   });
-  const server = createTlsServer(
-    { key: readFileSync(key), cert: readFileSync(cert) },
-    (req, res) => {
-      res.end(JSON.stringify({ history: (req.socket as TLSSocket).servername }));
+  const server = createSecureServer(
+    { key: readFileSync(key), cert: readFileSync(cert), allowHTTP1: true },
+    ({ socket, httpVersion }, response) => {
+      response.setHeader("Keep-Alive", "timeout=600"); // longer than the program may run
+      response.end(
+        JSON.stringify({ history: `${(socket as TLSSocket).servername} ${httpVersion}` }),
+      );
     },
   );
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   await assert.rejects(new Firn(`https://localhost:${port}`).head(), /check the CA/);
 
   const program = `
     const { Firn } = await import("@firndb/client");
-    globalThis.setTimeout = () => 1; // as with a test's fake timers, only sockets keep it running
     console.log((await new Firn("https://localhost:${port}").head()).history);
     console.log((await new Firn("https://localhost:${port}").head()).history);
     console.log(await new Firn("https://127.0.0.1:${port}").head().catch((error) => error.kind));
-    const { Socket } = await import("node:net");
-    // The client closes an idle connection in the end, which would also let the process go.
-    Socket.prototype.destroy = function () { return this; };`;
-  server.keepAliveTimeout = 0;
-  const options = { env: { ...process.env, NODE_EXTRA_CA_CERTS: cert }, timeout: 60_000 };
-  const args = ["--input-type=module", "--eval", program];
-  const { stdout } = await promisify(execFile)(process.execPath, args, options);
-  assert.equal(stdout, "localhost\nlocalhost\nunauthenticated\n");
+  `;
+  const stdout = await runModule(program, { NODE_EXTRA_CA_CERTS: cert });
+  assert.equal(stdout, "localhost 1.1\nlocalhost 1.1\nunauthenticated\n");
 });
 
 /** Listens without accepting, and fills the backlog, so that the kernel drops further packets. */
@@ -174,7 +183,7 @@ async function dropPackets(t: TestContext, host: string, port: number): Promise<
 
 for (const [transport, base] of Object.entries(transports)) {
   for (const death of ["reset", "silent"]) {
-    test(`${transport}: ${death} connections cost one attempt together`, async (t) => {
+    test(`${transport}: ${death} connections fail no call, and are not tried one by one`, async (t) => {
       const [known, dead] = [new Set<Socket>(), new Set<Socket>()];
       const waiting: ServerResponse[] = [];
       let tried = 0;
@@ -191,9 +200,11 @@ for (const [transport, base] of Object.entries(transports)) {
       });
       const firn = new Firn(address, base);
       await Promise.all(Array.from({ length: 16 }, () => position(firn)));
+      await setImmediate(); // until then, the connections do not count as idle
       for (const socket of known) dead.add(socket);
       assert.equal(await position(firn), 7);
-      assert.ok(tried <= 1, `${tried} dead connections were tried`);
+      // fetch cannot drop them. The check of the node and the call use its first two in turn.
+      assert.ok(tried <= (transport === "fetch" ? 2 : 1), `${tried} dead connections were tried`);
     });
   }
 

@@ -59,3 +59,13 @@ test("a redelivery refuses an empty condition, and a revision", async () => {
   await assert.rejects(firn.redeliver("g", { types: ["A"], where: "" }), InvalidError);
   await assert.rejects(firn.redeliver("g", { from: { revision: 1 } }), InvalidError);
 });
+
+test("an async onError that fails ends the worker", async (t) => {
+  const { firn, stop } = await startFirn();
+  t.after(stop);
+  await firn.declareGroup("reporting", { category: "reported" });
+  await firn.append("reported-1", [{ type: "A" }]);
+  const onError = async () => assert.fail("the log is full");
+  const working = firn.work("reporting", () => assert.fail("broken"), { onError });
+  await assert.rejects(working, /the log is full/);
+});

@@ -1,9 +1,11 @@
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
+import { promisify } from "node:util";
 
 /** The tests run outside the checkout, which FIRN_CHECKOUT names. */
 export function inCheckout(...path: string[]): string {
@@ -28,6 +30,24 @@ export async function serve(t: TestContext, listener: RequestListener): Promise<
   t.after(() => server.close().closeAllConnections());
   await once(server, "listening");
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Runs the text of a module in a new Node.js process, and returns its output. */
+export async function runModule(program: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
+  const args = ["--input-type=module", "--eval", program];
+  const options = { env: { ...process.env, ...env }, timeout: 60_000 };
+  return (await promisify(execFile)(process.execPath, args, options)).stdout;
+}
+
+/** Bundles the text of a module with esbuild, and returns the path of the result. */
+export function bundle(program: string, ...flags: string[]): string {
+  const path = join(
+    mkdtempSync("bundle-"),
+    flags.includes("--format=cjs") ? "main.cjs" : "main.mjs",
+  );
+  const args = ["--bundle", "--log-level=warning", `--outfile=${path}`, ...flags];
+  execFileSync("esbuild", args, { input: program });
+  return path;
 }
 
 /** Runs a command of the binary against a store of `startFirn`, and returns its output. */

@@ -157,11 +157,25 @@ test("without an SDK, events get no trace", async () => {
   assert.deepEqual(await metadataOf("idle-1"), [null]);
 });
 
+test("a tool that traces fetch sees an append's request inside its span", async () => {
+  let parent: string | undefined;
+  const traced = new Firn(addresses, {
+    tracing: openTelemetry({ tracer }),
+    fetch(url, init) {
+      if (init.method === "POST") parent = trace.getActiveSpan()?.spanContext().spanId;
+      return fetch(url, init);
+    },
+  });
+  await traced.append("instrumented-1", [{ type: "A" }]);
+  assert.ok(exporter.getFinishedSpans().some((span) => span.spanContext().spanId === parent));
+});
+
 test("the client works where OpenTelemetry is not installed", async (t) => {
   const cwd = await mkdtemp(join(tmpdir(), "firn-"));
   t.after(() => rm(cwd, { recursive: true }));
-  const installed = "node_modules/@firndb/client";
-  await cp(installed, join(cwd, installed), { recursive: true, dereference: true });
+  for (const installed of ["node_modules/@firndb/client", "node_modules/http-parser-js"]) {
+    await cp(installed, join(cwd, installed), { recursive: true, dereference: true });
+  }
   const script = `
     const { Firn } = await import("@firndb/client");
     await import("@firndb/client/testing");

@@ -153,7 +153,7 @@ test("a fetch that names the user of each call shares only where there are no us
 
 test("requests keep to their limits", async (t) => {
   const { address, requests } = await mockNode(t);
-  const firn = new Firn(address);
+  const firn = new Firn(address, { token: "t" });
   await appendAll(
     firn,
     Array.from({ length: 600 }, (_, i) => `small-${i}`),

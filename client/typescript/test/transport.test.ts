@@ -172,3 +172,32 @@ test("a burst of calls waits in the client, and holds up only its route", async 
   await append({});
   assert.equal(sent, 201);
 });
+
+test("a listener that fails is logged, and the call continues", async (t) => {
+  const logged = t.mock.method(console, "error", () => {});
+  for (const fail of [() => assert.fail("thrown"), async () => assert.fail("rejected")]) {
+    const stored = { position: 7, schedules: [{ key: "k", warning: "it is late" }] };
+    const answers = [new Response("", { status: 502 }), Response.json(stored)];
+    const fetch = async (_: string, { body }: RequestInit) =>
+      (body && answers.shift()) || Response.json({});
+    const firn = new Firn(first, { fetch, onRetry: fail, onWarning: fail });
+    assert.equal((await firn.append("a", [{ type: "A" }])).position, 7);
+  }
+  await sleep(0);
+  assert.equal(logged.mock.callCount(), 4);
+});
+
+test("a failure after an append was stored is unknown, with its ids", async () => {
+  const id = client.newId();
+  const unknown = { kind: "unknown", ids: [id] };
+  const unreadable = scripted([Response.json({ schedules: 7 })]);
+  await assert.rejects(unreadable.append("a", [{ type: "A", id }]), unknown);
+
+  const tracing: client.FirnOptions["tracing"] = {
+    append: (_, run) => run().then(() => assert.fail("the exporter is broken")),
+    load: (_, run) => run(),
+    handle: (_, run) => run(),
+  };
+  const traced = new Firn(first, { tracing, fetch: async () => Response.json({}) });
+  await assert.rejects(traced.append("a", [{ type: "A", id }]), unknown);
+});
