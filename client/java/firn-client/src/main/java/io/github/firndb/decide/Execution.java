@@ -148,9 +148,9 @@ final class Execution<S> {
     Json lastMatch = lastMatchCondition(loaded);
     Map<String, String> mark = earlier == null ? Map.of() : earlier.mark().fields();
     Json fields = Json.of(mark).toBuilder().put("last", lastMatch).build();
-    Appended appended;
     try {
-      appended = Appender.appendMarked(session, loaded.guard().protect(parts), id, fields);
+      List<Part> guarded = loaded.guard().protect(parts);
+      return Optional.of(Appender.appendMarked(session, guarded, id, fields, this::checkRepeat));
     } catch (ProgramException e) {
       if (lastMatch == null || loader.partialHandler() == null) {
         throw e;
@@ -164,10 +164,12 @@ final class Execution<S> {
     } catch (IdReusedException | PartialRepeatException e) { // a copy may have been faster
       return Optional.of(firstResult(/* hasState= */ true).orElseThrow(() -> e));
     }
+  }
+
+  private void checkRepeat(Appended appended) {
     if (earlier != null && appended.repeated()) {
       earlier.warnIfUnchecked(appended);
     }
-    return Optional.of(appended);
   }
 
   /** Asks the node to check that no hidden match follows the event that was decided on. */

@@ -28,7 +28,7 @@ public final class Erasures {
     CommandId id = request.id == null ? CommandId.random() : request.id;
     Json body = request.body.toBuilder().put("id", id.uuid()).build();
     try {
-      return send(Call.post("erase").body(body).changes());
+      return session.change(request(body).changes(), ErasureParser::parse);
     } catch (UnknownOutcomeException e) {
       throw e.withCommand(id, List.of());
     }
@@ -38,7 +38,7 @@ public final class Erasures {
   public Erasure dryRun(EraseRequest request) {
     // A node refuses a dry run with a purge, but one request should serve both calls.
     Json body = request.body.toBuilder().put("dry_run", true).put("purge", false).build();
-    return send(Call.post("erase").body(body));
+    return ErasureParser.parse(session.call(request(body)));
   }
 
   /** Returns all erasures, the oldest first. */
@@ -61,7 +61,7 @@ public final class Erasures {
     }
   }
 
-  private Erasure send(Call call) {
-    return ErasureParser.parse(session.forOperation().call(call.longRunning()));
+  private static Call request(Json body) {
+    return Call.post("erase").body(body).longRunning();
   }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends appends. */
@@ -33,30 +34,37 @@ public final class Appender {
       Session session, @Nullable CommandId id, List<? extends Part> parts) {
     Json.Builder mark = Json.object();
     if (id == null) {
-      return appendMarked(session, parts, CommandId.random(), mark.build());
+      return appendMarked(session, parts, CommandId.random(), mark.build(), _ -> {});
     }
     List<NewEvent> events = only(NewEvent.class, parts);
     if (!events.isEmpty() && events.get(0).id() == null) {
       // The mark keeps decide from taking this append for its own.
       mark.put("id", id.eventId(0));
     }
-    return appendMarked(session, parts, id, mark.build());
+    return appendMarked(session, parts, id, mark.build(), _ -> {});
   }
 
-  /** Appends with the mark by which a node tells a retry from another command. It may be empty. */
+  /**
+   * Appends with the mark by which a node tells a retry from another command. It may be empty. If
+   * {@code onResult} throws, the outcome is unknown, because the events are stored.
+   */
   public static Appended appendMarked(
-      Session session, List<? extends Part> parts, CommandId command, Json mark) {
+      Session session,
+      List<? extends Part> parts,
+      CommandId command,
+      Json mark,
+      Consumer<Appended> onResult) {
     Json given =
         PartEncoder.encode(parts, command, session.codec()).toBuilder()
             .put("command", mark.asMap().isEmpty() ? null : mark)
             .build();
     Json body = Origin.current().applyTo(given);
     try {
-      return send(session, body, command, parts);
+      return send(session, body, command, parts, onResult);
     } catch (IdReusedException reused) {
       for (Json earlier : new EarlierAppend(session, parts, given).bodiesOtherThan(body)) {
         try {
-          return send(session, earlier, command, parts);
+          return send(session, earlier, command, parts, onResult);
         } catch (IdReusedException | InvalidException notStored) {
           // Try the next form. A schema may refuse one that was never stored.
         }
@@ -100,17 +108,29 @@ public final class Appender {
   }
 
   private static Appended send(
-      Session session, Json body, CommandId command, List<? extends Part> parts) {
-    Json answer;
+      Session session,
+      Json body,
+      CommandId command,
+      List<? extends Part> parts,
+      Consumer<Appended> onResult) {
     try {
-      answer = session.call(Call.append(body).reliesOn(conditionPoints(parts)));
+      return session.change(
+          Call.append(body).reliesOn(conditionPoints(parts)),
+          answer -> {
+            Appended appended = parse(answer);
+            warn(session, answer, appended);
+            onResult.accept(appended);
+            return appended;
+          });
     } catch (UnknownOutcomeException unknown) {
       throw unknown.withCommand(
           command,
           body.get("events").asList().stream().map(event -> event.get("id").asUuid()).toList());
     }
+  }
+
+  private static void warn(Session session, Json answer, Appended appended) {
     warnIfLastUnchecked(session, answer);
-    Appended appended = parse(answer);
     for (Map.Entry<String, String> doomed : appended.doomed().entrySet()) {
       String message =
           "the schedule \"%s\" is set, but will be skipped: %s"
@@ -125,7 +145,6 @@ public final class Appender {
         session.warn(new Warning("schedule", message));
       }
     }
-    return appended;
   }
 
   private static Appended parse(Json answer) {

@@ -55,10 +55,12 @@ final class Outcome {
 
   /** Returns the exception for a call that was cancelled, or has failed inside the client. */
   RuntimeException aborted(RuntimeException cause) {
-    return uncertain
-        ? unknown(
-            "the change may have been made, but the call ended early: " + cause.getMessage(), cause)
-        : cause;
+    return uncertain ? endedEarly(cause) : cause;
+  }
+
+  static FirnException endedEarly(RuntimeException cause) {
+    return unknown(
+        "the change may have been made, but the call ended early: " + cause.getMessage(), cause);
   }
 
   FirnException notRepeatable(FirnException last) {

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,16 @@ public final class Session {
   /** Returns the result from the first node that has one. */
   public Json call(Call call) {
     return run(call, false);
+  }
+
+  /** Makes a change, and reads its result. A failure to read it leaves the outcome unknown. */
+  public <T> T change(Call call, Function<Json, T> read) {
+    Json result = call(call);
+    try {
+      return read.apply(result);
+    } catch (RuntimeException e) {
+      throw Outcome.endedEarly(e);
+    }
   }
 
   /** Like {@link #call}, but outlasts an outage of any length. */
@@ -152,7 +163,7 @@ public final class Session {
     }
     try {
       listener.accept(warning);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) { // such as a failed assertion, or a checked exception from Kotlin
       Transport.LOG.log(Level.WARNING, "onWarning has failed for " + text, e);
     }
   }
