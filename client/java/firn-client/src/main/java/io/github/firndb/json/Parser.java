@@ -26,11 +26,13 @@ final class Parser {
   private static final Pattern ESCAPED_SURROGATE =
       Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
 
-  /** Whatever a node has stored must be readable, so only the depth is limited. */
+  /**
+   * Whatever a node has stored must be readable, so only the depth is limited. Jackson's table of
+   * names is off, because each document with a new name, such as an id, would copy it.
+   */
   private static final JsonFactory JACKSON =
       JsonFactory.builder()
-          .disable(JsonFactory.Feature.CHARSET_DETECTION)
-          .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNameLength(Integer.MAX_VALUE)
@@ -43,29 +45,20 @@ final class Parser {
   private Parser() {}
 
   static Json parse(byte[] utf8) {
-    String text = decode(utf8);
-    // Bytes are faster to parse than text, but cannot hold a raw surrogate.
-    return mayEscapeSurrogate(text)
-        ? parse(text)
-        : document(JACKSON.createParser(ObjectReadContext.empty(), utf8));
+    String text = new String(utf8, UTF_8);
+    try {
+      if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) { // only then is the slower decoder needed
+        UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
+      }
+    } catch (CharacterCodingException e) {
+      throw new JsonException("invalid JSON: the bytes are not UTF-8", e);
+    }
+    return parse(text);
   }
 
   static Json parse(String text) {
     String raw = mayEscapeSurrogate(text) ? withRawSurrogates(text) : text;
     return document(JACKSON.createParser(ObjectReadContext.empty(), raw));
-  }
-
-  /** Jackson would accept some malformed UTF-8, such as overlong forms. */
-  private static String decode(byte[] utf8) {
-    String text = new String(utf8, UTF_8);
-    if (text.indexOf(REPLACEMENT_CHARACTER) < 0) {
-      return text;
-    }
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
-    } catch (CharacterCodingException e) {
-      throw new JsonException("invalid JSON: the bytes are not UTF-8", e);
-    }
   }
 
   private static boolean mayEscapeSurrogate(String text) {

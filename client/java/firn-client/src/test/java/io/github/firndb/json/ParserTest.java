@@ -41,6 +41,14 @@ class ParserTest {
           "\"\\n\\\\\\\"\\/\\u00e9\\ud83d\\ude00\"",
           "\"\\ud83d\"");
 
+  /** A table of names would keep personal data, and be copied for each new name. */
+  @Test
+  void keepsNoNames() {
+    byte[] text = "{\"ann@example.com\":1}".getBytes(UTF_8);
+    assertThat(Json.parse(text).asMap().keySet().iterator().next())
+        .isNotSameAs(Json.parse(text).asMap().keySet().iterator().next());
+  }
+
   @Test
   void agreesWithJacksonOnRandomAndDamagedTexts() {
     long seed = Long.getLong("firn.seed", 1);
