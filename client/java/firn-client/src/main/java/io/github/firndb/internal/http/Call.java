@@ -81,25 +81,12 @@ public final class Call {
   }
 
   static String escape(String text) {
-    if (isPlain(text)) {
-      return text;
-    }
     // URLEncoder would write "?" instead, and so name something else.
     if (!UTF_8.newEncoder().canEncode(text)) {
       throw new IllegalArgumentException(
           "\"" + text + "\" has an unpaired surrogate; pass valid Unicode text");
     }
     return URLEncoder.encode(text, UTF_8).replace("+", "%20");
-  }
-
-  private static boolean isPlain(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c > 'z' || !(Character.isLetterOrDigit(c) || c == '-')) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /**

@@ -197,9 +197,7 @@ final class Connection {
       return;
     }
     writing = true;
-    var writer = new Thread(() -> writeInPieces(bytes), "firn-upload");
-    writer.setDaemon(true);
-    writer.start();
+    Thread.ofPlatform().name("firn-upload").daemon().start(() -> writeInPieces(bytes));
   }
 
   /** The JDK copies each write into native memory of the same size. */

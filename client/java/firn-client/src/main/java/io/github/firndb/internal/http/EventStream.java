@@ -10,6 +10,8 @@ import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,8 @@ public final class EventStream implements AutoCloseable {
 
   private final Session session;
   private final Call call;
-  private EventParser parser = new EventParser();
+  private final StringBuilder partialData = new StringBuilder();
+  private final Queue<String> completeData = new ArrayDeque<>();
   private volatile @Nullable Attempt connection;
   private final Session.Registration registration;
 
@@ -45,7 +48,8 @@ public final class EventStream implements AutoCloseable {
         if (current == null) {
           current = new RetryLoop(session, call).run(true);
           connection = current;
-          parser = new EventParser();
+          partialData.setLength(0);
+          completeData.clear();
         }
         Json data = read(current);
         if (data != null) {
@@ -93,19 +97,28 @@ public final class EventStream implements AutoCloseable {
   private @Nullable Json readData(ResponseBody body) {
     session.cancellation.check();
     try {
-      while (!parser.hasNext()) {
-        byte[] bytes = body.readSome(System.nanoTime() + SILENCE_NANOS, session.cancellation);
-        if (bytes.length == 0) {
+      while (completeData.isEmpty()) {
+        if (!body.readSome(System.nanoTime() + SILENCE_NANOS, session.cancellation, this::add)) {
           return null;
         }
         keepUp();
-        parser.feed(bytes);
       }
     } catch (IOException e) {
       Transport.LOG.log(Level.DEBUG, "reconnecting a broken stream", e);
       return null;
     }
-    return Response.parse(parser.next().getBytes(UTF_8));
+    return Response.parse(completeData.remove().getBytes(UTF_8));
+  }
+
+  /** Takes a line of the stream. An empty one ends an event. */
+  private void add(byte[] line) {
+    String text = new String(line, UTF_8);
+    if (text.startsWith("data:")) {
+      partialData.append(text, "data:".length(), text.length()).append('\n');
+    } else if (text.isBlank() && !partialData.isEmpty()) {
+      completeData.add(partialData.toString());
+      partialData.setLength(0);
+    }
   }
 
   /** A stream makes no calls, and would not notice that the client has left its history. */

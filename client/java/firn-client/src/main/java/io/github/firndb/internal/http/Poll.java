@@ -61,8 +61,6 @@ final class Poll {
   }
 
   private static void start(Runnable task) {
-    var thread = new Thread(null, task, "firn-survey", 0, false);
-    thread.setDaemon(true);
-    thread.start();
+    Transport.daemons("firn-survey").newThread(task).start();
   }
 }

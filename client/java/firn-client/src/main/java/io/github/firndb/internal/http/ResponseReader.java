@@ -3,20 +3,19 @@ package io.github.firndb.internal.http;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ProtocolException;
-import java.util.Locale;
 import org.apache.hc.core5.http.ContentLengthStrategy;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpResponse;
-import org.apache.hc.core5.http.HttpVersion;
 import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
 import org.apache.hc.core5.http.impl.DefaultContentLengthStrategy;
 import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
 import org.apache.hc.core5.http.impl.io.ContentLengthInputStream;
 import org.apache.hc.core5.http.impl.io.DefaultHttpResponseParser;
 import org.apache.hc.core5.http.impl.io.IdentityInputStream;
 import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the responses in a connection's bytes. It is the only user of Apache HttpCore. */
@@ -42,13 +41,13 @@ final class ResponseReader {
     } else {
       content = new IdentityInputStream(buffer, in);
     }
-    boolean keepsAlive = length != ContentLengthStrategy.UNDEFINED && keepsAlive(head);
+    boolean keepsAlive =
+        DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, head, HttpCoreContext.create());
     return new ResponseBody(
         new ResponseBody.Head(
             head.getCode(),
             header(head, "Firn-Cluster-Id"),
             header(head, "Content-Type"),
-            length,
             keepsAlive),
         content,
         connection);
@@ -86,23 +85,12 @@ final class ResponseReader {
     }
   }
 
-  private static boolean keepsAlive(HttpResponse head) {
-    for (Header header : head.getHeaders("Connection")) {
-      if (header.getValue().toLowerCase(Locale.ROOT).contains("close")) {
-        return false;
-      }
-    }
-    return HttpVersion.HTTP_1_1.equals(head.getVersion());
-  }
-
   private static @Nullable String header(HttpResponse head, String name) {
     Header header = head.getFirstHeader(name);
     return header == null ? null : header.getValue();
   }
 
   private static IOException malformed(Exception cause) {
-    var failure = new ProtocolException("the response is not HTTP/1.1: " + cause.getMessage());
-    failure.initCause(cause);
-    return failure;
+    return new IOException("the response is not HTTP/1.1: " + cause.getMessage(), cause);
   }
 }

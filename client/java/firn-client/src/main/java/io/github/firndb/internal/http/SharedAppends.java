@@ -30,7 +30,8 @@ final class SharedAppends {
   private static final long REFUSAL_NANOS = 60 * Nanos.SECOND;
 
   private final Connections connections;
-  private final ExecutorService senders = Executors.newCachedThreadPool(SharedAppends::newThread);
+  private final ExecutorService senders =
+      Executors.newCachedThreadPool(Transport.daemons("firn-appends"));
   private final Map<String, Long> refusedAt = new ConcurrentHashMap<>(); // by address
   private final Map<Route, Lane> lanes = new HashMap<>(); // guarded by this; none is idle
 
@@ -166,11 +167,5 @@ final class SharedAppends {
     if (lane.inFlight == 0) {
       lanes.remove(route);
     }
-  }
-
-  private static Thread newThread(Runnable task) {
-    var thread = new Thread(null, task, "firn-appends", 0, false);
-    thread.setDaemon(true);
-    return thread;
   }
 }

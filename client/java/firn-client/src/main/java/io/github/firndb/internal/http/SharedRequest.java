@@ -2,7 +2,6 @@ package io.github.firndb.internal.http;
 
 import io.github.firndb.json.Json;
 import io.github.firndb.json.JsonException;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -67,7 +66,9 @@ final class SharedRequest {
       connections.reached = true;
       int status = body.head.status();
       if (body.head.isOk(NDJSON)) {
-        readLines(body);
+        while (body.readSome(end, never, line -> settle(line, body.head.clusterId()))) {
+          // Each caller continues as soon as its line has arrived.
+        }
       } else if (isRefusal(status)) {
         onRefusal.run();
         sent.forEach(SharedLine::sendAlone);
@@ -97,24 +98,6 @@ final class SharedRequest {
   private static boolean isRefusal(int status) {
     boolean isAboutCaller = status == 401 || status == 421;
     return status == 501 || (status / 100 == 4 && !isAboutCaller);
-  }
-
-  private void readLines(ResponseBody body) throws IOException {
-    var line = new ByteArrayOutputStream();
-    for (byte[] piece = body.readSome(end, never);
-        piece.length > 0;
-        piece = body.readSome(end, never)) {
-      int start = 0;
-      for (int i = 0; i < piece.length; i++) {
-        if (piece[i] == '\n') {
-          line.write(piece, start, i - start);
-          start = i + 1;
-          settle(line.toByteArray(), body.head.clusterId());
-          line.reset();
-        }
-      }
-      line.write(piece, start, piece.length - start);
-    }
   }
 
   private void settle(byte[] text, @Nullable String clusterId) {

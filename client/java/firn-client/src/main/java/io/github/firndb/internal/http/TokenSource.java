@@ -102,9 +102,7 @@ public final class TokenSource {
     }
     // A supplier that hangs must block neither the client for good nor the JVM's exit.
     nextCall = System.nanoTime() + Math.max(timeoutNanos, pauseNanos);
-    var thread = new Thread(() -> fetch(old), "firn-token");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().name("firn-token").daemon().start(() -> fetch(old));
   }
 
   private void fetch(@Nullable Token old) {

@@ -3,6 +3,7 @@ package io.github.firndb.internal.http;
 import java.lang.System.Logger;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The state that all sessions of a client share. */
@@ -26,6 +27,11 @@ final class Transport {
     identity = new ClusterIdentity(settings);
     nodes = new Nodes(settings);
     surveys = new Surveys(settings, identity, nodes);
+  }
+
+  /** Returns a factory of daemons that keep nothing of their first caller's context. */
+  static ThreadFactory daemons(String name) {
+    return Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory();
   }
 
   void close() {

@@ -21,9 +21,7 @@ final class Watchdog {
 
   static synchronized void watch(Connection connection) {
     if (!running) {
-      var thread = new Thread(null, Watchdog::run, "firn-watchdog", 0, false);
-      thread.setDaemon(true);
-      thread.start();
+      Transport.daemons("firn-watchdog").newThread(Watchdog::run).start();
       running = true;
     }
     OPEN.add(connection);
