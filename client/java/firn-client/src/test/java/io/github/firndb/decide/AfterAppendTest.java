@@ -79,11 +79,10 @@ class AfterAppendTest extends StoreTestBase {
         store
             .server()
             .clientBuilder()
-            .onWarning(
-                warning -> {
-                  warnings.add(warning.kind());
-                  throw new AssertionError(warning);
-                })
+            .onWarning(warning -> {
+              warnings.add(warning.kind());
+              throw new AssertionError(warning);
+            })
             .build()) {
       assertThat(client.append(event, schedule).doomed()).hasSize(1);
       assertThat(warnings).containsExactly("doomed_schedule");
