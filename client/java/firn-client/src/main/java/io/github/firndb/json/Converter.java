@@ -79,9 +79,7 @@ final class Converter {
       }
       fields.put(name, convert(entry.getValue(), depth));
     }
-    var ordered = new Fields();
-    fields.forEach(ordered::set);
-    return Json.wrap(ordered);
+    return Json.wrap(new LinkedHashMap<>(fields));
   }
 
   private static Json array(Collection<?> collection, int depth) {

@@ -35,7 +35,7 @@ public final class Json {
 
   record NumberText(String text) {}
 
-  /** A String, Boolean, NumberText, unmodifiable List of Json, Fields, or null. */
+  /** A String, Boolean, NumberText, unmodifiable List of Json, Map of Json, or null. */
   private final @Nullable Object value;
 
   private Json(@Nullable Object value) {
@@ -58,7 +58,7 @@ public final class Json {
     return new Json(Collections.unmodifiableList(items));
   }
 
-  static Json wrap(Fields fields) {
+  static Json wrap(Map<String, Json> fields) {
     return new Json(fields);
   }
 
@@ -91,17 +91,17 @@ public final class Json {
 
   /** Starts an object. */
   public static Builder object() {
-    return new Builder(new Fields());
+    return new Builder(new LinkedHashMap<>());
   }
 
   /** Starts an object with the fields of this one. */
   public Builder toBuilder() {
-    return new Builder(fields().copy());
+    return new Builder(new LinkedHashMap<>(fields()));
   }
 
   /** Returns whether this is an object with the field, even if its value is null. */
   public boolean has(String name) {
-    return value instanceof Fields fields && fields.containsKey(name);
+    return value instanceof Map<?, ?> fields && fields.containsKey(name);
   }
 
   /** Returns a field that this object must have. */
@@ -136,7 +136,7 @@ public final class Json {
 
   /** Returns whether this is an object. */
   public boolean isObject() {
-    return value instanceof Fields;
+    return value instanceof Map;
   }
 
   /** Returns whether this is an array. */
@@ -273,9 +273,10 @@ public final class Json {
     return Objects.hashCode(value);
   }
 
-  Fields fields() {
-    if (value instanceof Fields fields) {
-      return fields;
+  @SuppressWarnings("unchecked") // only wrap() stores a map
+  Map<String, Json> fields() {
+    if (value instanceof Map<?, ?> fields) {
+      return (Map<String, Json>) fields;
     }
     throw expected("an object");
   }
@@ -321,9 +322,9 @@ public final class Json {
 
   /** Collects the fields of an object, in order. */
   public static final class Builder {
-    private Fields fields;
+    private final Map<String, Json> fields;
 
-    private Builder(Fields fields) {
+    private Builder(Map<String, Json> fields) {
       this.fields = fields;
     }
 
@@ -334,16 +335,16 @@ public final class Json {
     public Builder put(String name, @Nullable Object value) {
       Objects.requireNonNull(name, "name");
       if (value == null) {
-        fields = fields.without(name);
+        fields.remove(name);
       } else {
-        fields.set(name, of(value));
+        fields.put(name, of(value));
       }
       return this;
     }
 
     /** Returns the object. */
     public Json build() {
-      return wrap(fields.copy());
+      return wrap(new LinkedHashMap<>(fields));
     }
   }
 }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -102,9 +103,9 @@ final class Parser {
 
   private static Json object(JsonParser parser, int depth) {
     Converter.checkDepth(depth);
-    var fields = new Fields();
+    var fields = new LinkedHashMap<String, Json>();
     for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-      fields.set(name, value(parser, parser.nextToken(), depth));
+      fields.put(name, value(parser, parser.nextToken(), depth));
     }
     return Json.wrap(fields);
   }
