@@ -21,6 +21,18 @@ def test_every_request_goes_through_it_and_it_stays_open(url: str, name: str) ->
         assert seen[0] == "/v1/cluster" and seen[-1] == "/v1/append" and not http.is_closed
 
 
+def test_its_own_parameters_do_not_replace_those_of_a_request() -> None:
+    seen: list[httpx.QueryParams] = []
+
+    def gateway(request: httpx.Request) -> httpx.Response:
+        seen.append(request.url.params)
+        return httpx.Response(200, json={"position": 7})
+
+    with httpx.Client(params={"key": "k"}, transport=httpx.MockTransport(gateway)) as http:
+        Firn("http://given", http_client=http).head()
+    assert seen[-1]["key"] == "k" and "timeout" in seen[-1]
+
+
 def test_an_ended_watch_gives_its_connection_back(url: str) -> None:
     limits = httpx.Limits(max_connections=1)
     with httpx.Client(limits=limits, trust_env=False) as http, Firn(url, http_client=http) as db:

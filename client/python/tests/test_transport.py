@@ -1,6 +1,7 @@
 """HTTP as proxies may speak it, dead connections, and names with several addresses."""
 
 import asyncio
+import gzip
 import socket
 import ssl
 import threading
@@ -171,6 +172,7 @@ def test_a_url_may_have_a_path_and_a_password(url: str, mode: str, user: str) ->
     (exchange,) = proxy.to("/firn/v1/head")
     assert exchange.headers["Authorization"] == ("Basic YW5uOnNlY3JldA==" if user else None)
     assert exchange.headers["User-Agent"] == "firn-python"
+    assert mode.endswith("httpx") or exchange.headers["Accept-Encoding"] == "identity"
 
 
 @with_httpx_too
@@ -209,6 +211,21 @@ def test_a_garbled_answer_leaves_an_append_unknown(url: str, mode: str, status: 
         with pytest.raises(firn.UnknownError) as raised:
             db.append(NewEvent("a-1", "A"))
     assert raised.value.command_id and str(raised.value.ids[0]).encode() in proxy.to("/append")[0].body
+
+
+def test_a_compressed_result_leaves_an_append_unknown(url: str, name: str) -> None:
+    def serve(exchange: Exchange) -> None:
+        if len(proxy.to("/append")) > 1:  # the refusal ends the retries
+            return exchange.reply(400, b'{"kind":"invalid"}')
+        status, body, headers = exchange.fetch()
+        if exchange.path == "/v1/append":
+            body, headers["Content-Encoding"] = gzip.compress(body), "gzip"
+        exchange.reply(status, body, headers)
+
+    with Proxy(url, serve) as proxy, firn.Firn(proxy.url) as db, pytest.raises(firn.UnknownError) as raised:
+        db.append(NewEvent(name, "A"))
+    with firn.Firn(url) as db:
+        assert [event.id for event in db.read(name)] == raised.value.ids
 
 
 def test_closing_the_client_leaves_an_append_in_flight_unknown(url: str) -> None:

@@ -2,7 +2,8 @@
 
 from base64 import b64encode
 from collections.abc import Iterator, Mapping, Sequence
-from ipaddress import ip_address
+from contextlib import suppress
+from ipaddress import ip_address, ip_network
 from time import monotonic
 from typing import Any
 from urllib.parse import SplitResult, quote, unquote_to_bytes, urlsplit
@@ -31,7 +32,7 @@ class Address:
         # Each request's target begins with the prefix, and its headers with these.
         authority = self.host_and_port if parsed.port else name
         self.prefix = quote(parsed.path.rstrip("/"), safe="/%:@!$&'()*+,;=")
-        self.headers = f"Host: {authority}\r\n" + _basic("Authorization", parsed)
+        self.headers = f"Host: {authority}\r\nAccept-Encoding: identity\r\n" + _basic("Authorization", parsed)
         if proxy and not self.has_tls:
             self.prefix = f"http://{authority}{self.prefix}"
             self.headers += self.proxy_headers
@@ -60,6 +61,9 @@ def _is_exempt(url: SplitResult, port: int, proxies: Mapping[str, str]) -> bool:
         entry = entry.removeprefix(f"{url.scheme}://").removesuffix(f":{port}")
         if entry in ("*", host, name) or host.endswith("." + entry.lstrip("*.")):
             return True
+        with suppress(ValueError):  # one of them is a name
+            if ip_address(host) in ip_network(entry, strict=False):
+                return True
     try:
         return ip_address(host).is_loopback
     except ValueError:
@@ -69,13 +73,14 @@ def _is_exempt(url: SplitResult, port: int, proxies: Mapping[str, str]) -> bool:
 def _proxy(scheme: str, proxies: Mapping[str, str]) -> SplitResult | None:
     if not (url := proxies.get(scheme) or proxies.get("all")):
         return None
-    proxy = urlsplit(url if "://" in url else f"http://{url}")
-    if proxy.scheme != "http" or not proxy.hostname:  # the URL is not shown, since it may have a password
-        raise ValueError(
-            f"the environment's proxy for {scheme} is not like http://proxy:3128; correct it,"
-            " add the node to no_proxy, or pass an http_client that can use this proxy"
-        )
-    return proxy
+    with suppress(ValueError):  # no error shows the URL, since it may have a password
+        proxy = urlsplit(url if "://" in url else f"http://{url}")
+        if proxy.scheme == "http" and proxy.hostname and proxy.port != 0:
+            return proxy
+    raise ValueError(
+        f"the environment's proxy for {scheme} is not like http://proxy:3128; correct it,"
+        " add the node to no_proxy, or pass an http_client that can use this proxy"
+    )
 
 
 def _basic(header: str, url: SplitResult) -> str:

@@ -70,6 +70,8 @@ def _tls_context(session: Session, ca: str | None, cert: str | None, key: str | 
         raise ValueError("tls_key needs tls_cert; pass both")
     if (ca or cert) and not all(url.startswith("https:") for url in session._given):
         raise ValueError("TLS is configured, but an address with http would not use it; change it to https")
+    if not any(url.startswith("https:") for url in session._given):
+        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # it is never used, so it needs no authorities
     ca = ca or os.environ.get("SSL_CERT_FILE")
     if not ca and (directory := os.environ.get("SSL_CERT_DIR")):
         context = ssl.create_default_context(capath=directory)

@@ -47,8 +47,14 @@ class HttpxConnection:
     async def send(self, request: Request, stop: Stop | None) -> Response:
         http, url = self._http, request.address + request.target()
         timeout = httpx.Timeout(request.silence_seconds, connect=request.connect_seconds)
+        params = httpx.URL(url).params  # otherwise the client's own would replace them
         self._request = sent = http.build_request(
-            request.method, url, headers=request.headers(), content=request.body, timeout=timeout
+            request.method,
+            url,
+            params=params,
+            headers=request.headers(),
+            content=request.body,
+            timeout=timeout,
         )
         try:
             if isinstance(http, httpx.AsyncClient):

@@ -373,10 +373,10 @@ class Session:
         given = url in self._given
         try:
             cluster = yield from self._ask_cluster(url, token, limit, trusted=given)
-        except (errors.FirnError, TransportError) as error:
+        except (errors.FirnError, TransportError, ValueError) as error:  # the last is for an unusable proxy
             if not given:  # whatever answers there now, the other nodes may still do
                 raise errors.UnavailableError(str(error)) from error
-            if isinstance(error, TransportError) or error.retry == "safe":
+            if not isinstance(error, errors.FirnError) or error.retry == "safe":
                 raise
             if error.retry != "no" or isinstance(error, errors.UnauthenticatedError):
                 return self._store()  # the request itself will tell, and the next one asks again

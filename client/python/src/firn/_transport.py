@@ -62,7 +62,10 @@ class SocketConnection:
         self._reader.begin()
         self._socket.write(data, seconds)
         while (response := self._reader.result(stream)) is None:
-            self._reader.feed(await self._socket.read(seconds, stop))
+            try:
+                self._reader.feed(await self._socket.read(seconds, stop))
+            except ConnectionError:  # a proxy's refusal may end with a reset, if it leaves the request unread
+                self._reader.feed(b"")
         return response
 
     async def _connect(self, seconds: float, stop: Stop | None) -> None:
