@@ -4,7 +4,7 @@ import asyncio
 import gc
 import multiprocessing
 from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor
 
 from firn import AsyncFirn, Firn, NewEvent
 
@@ -52,8 +52,8 @@ def test_open_iterators_continue_in_both_processes(db: Firn) -> None:
 
 def test_a_child_inherits_no_lock_and_no_queue(db: Firn) -> None:
     pool = db._connections.pool()
-    for _ in range(100):
-        pool.turns.join("head", Future())
+    for holder in range(100):
+        next(pool.turns.take("head", holder, 0), None)
     with pool._lock, pool.turns._lock:
         in_children(1, lambda _: ThreadPoolExecutor().submit(db.head).result())
 

@@ -1,15 +1,14 @@
 """Carries out effects for the client for asyncio."""
 
 import asyncio
-from collections.abc import AsyncGenerator, Coroutine
+from collections.abc import AsyncGenerator
 from contextvars import Context
-from typing import Any
 
 from ._base_driver import STOPPED, BaseDriver, Steps
-from ._connections import Connect, Connections
-from ._effects import Effect, Operation, Sleep, Wait, WaitForSignal
+from ._connections import Connect, Connections, Pool
+from ._effects import Effect, Emit, Operation, Sleep, Wait
 from ._signals import TaskSignal
-from ._stop import cancelled_by
+from ._stop import Stop, cancelled_by
 
 
 def new_connections(connect: Connect) -> Connections:
@@ -21,40 +20,35 @@ def new_connections(connect: Connect) -> Connections:
         tasks.add(task)
         task.add_done_callback(tasks.discard)
 
-    connections = Connections(connect, TaskSignal, spawn)
+    connections = Connections(connect, lambda: Pool(TaskSignal, asyncio.Future, spawn))
     return connections
 
 
 class Driver(BaseDriver):
-    def run[T](self, operation: Operation[T], first: Effect | None = None) -> Coroutine[Any, Any, T]:
+    async def run[T](self, operation: Operation[T], first: Effect | None = None) -> T:
         """`first` is the effect that the operation has already yielded."""
-        return self._run(operation, first)
+        try:
+            result: T = await self._advance(operation, first)
+            return result
+        finally:
+            self._close(operation)
 
     async def drive[T](self, steps: Steps[T]) -> AsyncGenerator[T]:
         try:
-            while emitted := await self._next_items(steps):
-                stop = self._stop
+            while isinstance(emitted := await self._advance(steps), Emit):
                 for item in emitted.items:
                     yield item
-                    if stop is not None and stop.is_set():
+                    if self._stop is not None and self._stop.is_set():
                         return
         finally:
             self._close(steps)
 
-    async def _do_until_stop(self, effect: Effect) -> object:
-        if self._stop is None:
-            return await self._do(effect)
-        with cancelled_by(self._stop):
+    async def _do_until(self, stop: Stop, effect: Effect) -> object:
+        with cancelled_by(stop):
             return await self._do(effect)
         return STOPPED
 
-    def _new_ticket(self) -> asyncio.Future[None]:
-        return asyncio.Future()
-
-    async def _wait(self, effect: Sleep | Wait | WaitForSignal) -> bool:
-        if isinstance(effect, WaitForSignal):
-            assert isinstance(effect.signal, TaskSignal)
-            return await effect.signal.wait(effect.seconds)
+    async def _wait(self, effect: Sleep | Wait) -> bool:
         if isinstance(effect, Wait):
             done, _ = await asyncio.wait([effect.job], timeout=effect.seconds)
             return bool(done)

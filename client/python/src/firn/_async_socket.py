@@ -6,12 +6,14 @@ asyncio's streams would not tell whether something has arrived while the connect
 import asyncio
 import socket
 import ssl
+from collections import deque
 from contextlib import suppress
 from math import inf
 from time import monotonic
 from typing import cast
 
 from ._address import Resolved
+from ._signals import TaskSignal
 from ._socket import IDLE_SECONDS_MAX, is_readable
 from ._stop import Stop
 
@@ -25,7 +27,8 @@ class AsyncSocket(asyncio.Protocol):
 
     def __init__(self) -> None:
         self._loop = asyncio.get_running_loop()
-        self._arrived = asyncio.Queue[bytes | Exception]()
+        self._arrived = deque[bytes | Exception]()
+        self._arrival = TaskSignal()
 
     async def resolve(self, host: str, port: int, seconds: float) -> Resolved:
         with suppress(socket.gaierror):  # it is a name, whose look-up may block
@@ -42,7 +45,7 @@ class AsyncSocket(asyncio.Protocol):
         self._close_once_idle()
 
     async def start_tls(self, tls: ssl.SSLContext, host: str, seconds: float) -> None:
-        if not self._arrived.empty():  # it would pass for a response that TLS has protected
+        if self._arrived:  # it would pass for a response that TLS has protected
             raise ConnectionError("the peer has sent data or closed before TLS began; check the address")
         secured = await self._loop.start_tls(
             self._transport, self, tls, server_hostname=host, ssl_handshake_timeout=seconds
@@ -55,24 +58,23 @@ class AsyncSocket(asyncio.Protocol):
 
     async def read(self, seconds: float | None, stop: Stop | None) -> bytes:
         """The driver cancels it at `stop`."""
-        while self._arrived.empty():
+        while not self._arrived:
             self._transport.resume_reading()
-            unsent = self._transport.get_write_buffer_size()
-            try:
-                async with asyncio.timeout(seconds):
-                    return _bytes(await self._arrived.get())
-            except TimeoutError:
-                # After a stall of the event loop, the response and the time limit come together.
-                if self._arrived.empty() and self._transport.get_write_buffer_size() >= unsent:
-                    raise
-        return _bytes(self._arrived.get_nowait())
+            unsent, self._arrival = self._transport.get_write_buffer_size(), TaskSignal()
+            await self._arrival.wait(inf if seconds is None else seconds)
+            # After a stall of the event loop, the response and the time limit come together.
+            if not self._arrived and self._transport.get_write_buffer_size() >= unsent:
+                raise TimeoutError
+        if isinstance(first := self._arrived.popleft(), Exception):
+            raise first
+        return first
 
     def is_quiet(self) -> bool:
         """The event loop may not have run since the peer closed the socket."""
         transport = self._transport
         if self._loop is not asyncio.get_running_loop() or transport.is_closing():
             return False
-        is_busy = not self._arrived.empty() or transport.get_write_buffer_size() > 0
+        is_busy = self._arrived or transport.get_write_buffer_size() > 0
         return not (is_busy or is_readable(self._descriptor))
 
     def close(self) -> None:
@@ -86,21 +88,19 @@ class AsyncSocket(asyncio.Protocol):
         elif not self._transport.is_closing():
             self._loop.call_later(IDLE_SECONDS_MAX, self._close_once_idle)
 
+    def _add(self, arrived: bytes | Exception) -> None:
+        self._arrived.append(arrived)
+        self._arrival.set()
+
     # The event loop calls these.
 
     def data_received(self, data: bytes) -> None:
-        self._arrived.put_nowait(data)
-        if self._arrived.qsize() == _PIECES_MAX:
+        self._add(data)
+        if len(self._arrived) == _PIECES_MAX:
             self._transport.pause_reading()
 
     def eof_received(self) -> None:
-        self._arrived.put_nowait(b"")
+        self._add(b"")
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self._arrived.put_nowait(exc or ConnectionError("the connection was closed"))
-
-
-def _bytes(arrival: bytes | Exception) -> bytes:
-    if isinstance(arrival, Exception):
-        raise arrival
-    return arrival
+        self._add(exc or ConnectionError("the connection was closed"))

@@ -16,7 +16,7 @@ from ._address import Address
 from ._async_socket import AsyncSocket
 from ._cluster import expected_id
 from ._connections import Connect, Connections
-from ._session import Session, choose_token
+from ._session import Session, choose_addresses, choose_token
 from ._socket import BlockingSocket
 from ._tokens import TokenFunction, in_task, in_thread
 from ._transport import SocketConnection
@@ -39,17 +39,17 @@ class BaseClient[Function: TokenFunction, HttpClient]:
         http_client: HttpClient | None = None,
     ) -> None:
         start, driver = (in_task, _async_driver) if self._is_async else (in_thread, _driver)
-        self._session = Session(
-            addresses, choose_token(token, tls_cert), timeout, start, expected_id(cluster_id)
-        )
+        given = choose_addresses(addresses)
         if http_client is None:
-            connect = self._over_sockets(_tls_context(self._session, tls_ca, tls_cert, tls_key))
+            connect = self._over_sockets(_tls_context(given, tls_ca, tls_cert, tls_key))
         elif tls_ca or tls_cert or tls_key:
             raise ValueError("http_client would not use the TLS options; pass them to httpx as verify")
         else:
             connect = connector(http_client, self._is_async)
         self._connections: Connections = driver.new_connections(connect)
         self._owns_connections = True
+        user = choose_token(token, tls_cert)
+        self._session = Session(given, self._connections, user, timeout, start, expected_id(cluster_id))
 
     def with_token(self, token: str | Function) -> Self:
         """Returns a client for another user. It borrows this one's connections, and needs no closing."""
@@ -65,12 +65,12 @@ class BaseClient[Function: TokenFunction, HttpClient]:
         return lambda url: SocketConnection(address(url), tls, new_socket())
 
 
-def _tls_context(session: Session, ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
+def _tls_context(given: list[str], ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
     if key and not cert:
         raise ValueError("tls_key needs tls_cert; pass both")
-    if (ca or cert) and not all(url.startswith("https:") for url in session._given):
+    if (ca or cert) and not all(url.startswith("https:") for url in given):
         raise ValueError("TLS is configured, but an address with http would not use it; change it to https")
-    if not any(url.startswith("https:") for url in session._given):
+    if not any(url.startswith("https:") for url in given):
         return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # it is never used, so it needs no authorities
     ca = ca or os.environ.get("SSL_CERT_FILE")
     if not ca and (directory := os.environ.get("SSL_CERT_DIR")):

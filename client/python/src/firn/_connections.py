@@ -14,7 +14,7 @@ from ._queues import Queues
 from ._shared_appends import SharedAppends, Spawn
 from ._signals import Signal
 from ._stop import Stop
-from ._turns import Turns
+from ._turns import Ticket, Turns
 
 log = logging.getLogger("firn")
 
@@ -26,9 +26,11 @@ class Connection(Protocol):
 
     def finish(self) -> bool:
         """Ends a request. Reports whether it has read the whole response, and can serve another."""
+        return False
 
     def is_fresh(self) -> bool:
         """Reports whether that still holds, after it was idle."""
+        return False
 
     def close(self, failed: bool = False) -> None:
         """After a failure, new connections prefer the host's other IP addresses."""
@@ -55,8 +57,11 @@ def process() -> tuple[int, int]:
 class Pool:
     """What one process has of a client, including all locks."""
 
-    def __init__(self, new_signal: Callable[[], Signal], spawn: Spawn) -> None:
-        self.turns = Turns()
+    def __init__(
+        self, new_signal: Callable[[], Signal], new_ticket: Callable[[], Ticket], spawn: Spawn
+    ) -> None:
+        self.new_ticket, self._new_signal, self._spawn = new_ticket, new_signal, spawn
+        self.turns = Turns(new_ticket)
         self.decisions = Queues()
         self.appends = SharedAppends(new_signal, spawn, self.drop_idle)
         self._owner = process()
@@ -68,6 +73,21 @@ class Pool:
     @property
     def inherited(self) -> bool:
         return self._owner != process()
+
+    def start(self, operation: Operation[None]) -> Signal:
+        """Runs an operation beside the caller's. The signal is set when it has ended."""
+        ended = self._new_signal()
+
+        def run() -> Operation[None]:
+            try:
+                yield from operation
+            except Exception:  # it has no caller; the next call meets the same cause
+                log.debug("a request in the background has failed", exc_info=True)
+            finally:
+                ended.set()
+
+        self._spawn(run())
+        return ended
 
     def borrow(self, url: str, connect: Connect) -> Connection:
         while connection := self._take_idle(url):
@@ -112,29 +132,14 @@ class Pool:
 
 
 class Connections:
-    def __init__(self, connect: Connect, new_signal: Callable[[], Signal], spawn: Spawn) -> None:
-        self._connect, self._new_signal, self._spawn = connect, new_signal, spawn
+    def __init__(self, connect: Connect, new_pool: Callable[[], Pool]) -> None:
+        self._connect, self._new_pool = connect, new_pool
         self._pools: dict[tuple[int, int], Pool] = {}
         self._closed = False
 
     def pool(self) -> Pool:
         owner = process()
-        return self._pools.get(owner) or self._pools.setdefault(owner, Pool(self._new_signal, self._spawn))
-
-    def start(self, operation: Operation[None]) -> Signal:
-        """Runs an operation beside the caller's. The signal is set when it has ended."""
-        ended = self._new_signal()
-
-        def run() -> Operation[None]:
-            try:
-                yield from operation
-            except Exception:  # it has no caller; the next call meets the same cause
-                log.debug("a request in the background has failed", exc_info=True)
-            finally:
-                ended.set()
-
-        self._spawn(run())
-        return ended
+        return self._pools.get(owner) or self._pools.setdefault(owner, self._new_pool())
 
     def borrow(self, pool: Pool, url: str) -> Connection:
         if self._closed:

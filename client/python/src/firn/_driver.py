@@ -7,8 +7,8 @@ from concurrent import futures
 from typing import Any
 
 from ._base_driver import BaseDriver, Steps
-from ._connections import Connect, Connections
-from ._effects import Operation, Sleep, Wait, WaitForSignal
+from ._connections import Connect, Connections, Pool
+from ._effects import Emit, Operation, Sleep, Wait
 from ._queues import Place
 from ._signals import ThreadSignal
 from ._stop import wait_for_job
@@ -38,32 +38,29 @@ def new_connections(connect: Connect) -> Connections:
         except RuntimeError:  # the process has too many threads, or is ending
             run(operation)
 
-    connections = Connections(connect, ThreadSignal, spawn)
+    connections = Connections(connect, lambda: Pool(ThreadSignal, futures.Future, spawn))
     return connections
 
 
 class Driver(BaseDriver):
     def run[T](self, operation: Operation[T]) -> T:
-        return block_on(self._run(operation))
+        try:
+            result: T = block_on(self._advance(operation))
+            return result
+        finally:
+            self._close(operation)
 
     def drive[T](self, steps: Steps[T]) -> Generator[T]:
         try:
-            while emitted := block_on(self._next_items(steps)):
-                stop = self._stop
+            while isinstance(emitted := block_on(self._advance(steps)), Emit):
                 for item in emitted.items:
                     yield item
-                    if stop is not None and stop.is_set():
+                    if self._stop is not None and self._stop.is_set():
                         return
         finally:
             self._close(steps)
 
-    def _new_ticket(self) -> futures.Future[None]:
-        return futures.Future()
-
-    async def _wait(self, effect: Sleep | Wait | WaitForSignal) -> bool:
-        if isinstance(effect, WaitForSignal):
-            assert isinstance(effect.signal, ThreadSignal)
-            return effect.signal.wait(effect.seconds)
+    async def _wait(self, effect: Sleep | Wait) -> bool:
         if isinstance(effect, Wait):
             return wait_for_job(effect.job, effect.seconds, self._stop)
         time.sleep(effect.seconds)

@@ -34,30 +34,11 @@ class Receive:
 
 
 @dataclass
-class JoinAppends:
-    """Gives the append's line among those that may share a request, or None."""
-
-    request: Request
-
-
-@dataclass
 class WaitForSignal:
     """Gives whether the signal was set within the time."""
 
     signal: Signal
     seconds: float
-
-
-@dataclass
-class TakeTurn:
-    """Gives whether the operation's turn in a queue has come within the time. EndTurn follows."""
-
-    queue: str
-    seconds: float
-
-
-class EndTurn:
-    """Leaves the queue, if the operation is in one."""
 
 
 @dataclass
@@ -81,13 +62,6 @@ class Wait:
 
 
 @dataclass
-class Launch:
-    """Starts another operation, and gives a signal that is set at its end."""
-
-    operation: Operation[None]
-
-
-@dataclass
 class StopOn:
     """Ends the iteration as soon as the event is set, even in the middle of a later effect."""
 
@@ -101,19 +75,6 @@ class Emit[T]:
     items: Iterable[T]
 
 
-Effect = (
-    Captured
-    | Send
-    | Receive
-    | TakeTurn
-    | EndTurn
-    | JoinAppends
-    | JoinQueue
-    | Sleep
-    | Wait
-    | WaitForSignal
-    | Launch
-    | StopOn
-)
+Effect = Captured | Send | Receive | JoinQueue | Sleep | Wait | WaitForSignal | StopOn
 type Operation[T] = Generator[Effect, Any, T]
 type Iteration[T] = Generator[Effect | Emit[T], Any]

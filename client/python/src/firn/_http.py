@@ -57,18 +57,15 @@ class Request:
         return f"/v1/{self.path}?{query.lstrip('&')}" if query else f"/v1/{self.path}"
 
     def headers(self) -> list[tuple[str, str]]:
-        headers = [("User-Agent", USER_AGENT)]
-        if self.body is not None:
-            headers.append(("Content-Type", self.content_type))
-        if self.token is not None:
-            headers.append(("Authorization", f"Bearer {self.token}"))
-        if self.key is not None:
-            headers.append(("Idempotency-Key", self.key))
-        if self.history is not None:
-            headers.append(("Firn-History-Id", self.history))
-        if self.checkpoints is not None:
-            headers.append(("Firn-Checkpoint", self.checkpoints))
-        return headers
+        headers = (
+            ("User-Agent", USER_AGENT),
+            ("Content-Type", None if self.body is None else self.content_type),
+            ("Authorization", None if self.token is None else f"Bearer {self.token}"),
+            ("Idempotency-Key", self.key),
+            ("Firn-History-Id", self.history),
+            ("Firn-Checkpoint", self.checkpoints),
+        )
+        return [(name, value) for name, value in headers if value is not None]
 
 
 @dataclass(slots=True)

@@ -9,7 +9,7 @@ from typing import Any, cast
 
 import httpx
 
-from ._connections import process
+from ._connections import Connection, process
 from ._http import CLUSTER_HEADER, NotSent, Request, Response
 from ._stop import Stop, wait_for_job
 from ._tokens import in_thread
@@ -35,7 +35,7 @@ def connector(http: object, is_async: bool) -> Callable[[str], HttpxConnection]:
     return connect
 
 
-class HttpxConnection:
+class HttpxConnection(Connection):
     """Serves one request."""
 
     _response: httpx.Response | None = None
@@ -79,12 +79,6 @@ class HttpxConnection:
         if isinstance(pieces := self._pieces, AsyncIterator):
             return await anext(pieces, b"")
         return self._call(lambda: next(pieces, b""), stop)
-
-    def finish(self) -> bool:
-        return False
-
-    def is_fresh(self) -> bool:
-        return False
 
     def close(self, failed: bool = False) -> None:
         if self._response is None or self._response.is_closed:

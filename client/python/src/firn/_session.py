@@ -14,7 +14,8 @@ from urllib.parse import quote, urlsplit
 
 from . import errors
 from ._cluster import Cluster, Shown, known_id
-from ._effects import Captured, EndTurn, Launch, Operation, Receive, Send, Sleep, TakeTurn
+from ._connections import Connections
+from ._effects import Captured, Operation, Receive, Send, Sleep
 from ._failures import final_error, from_answer, from_proxy, from_transport, out_of_time
 from ._http import Request, Response, Store, TransportError, encode_query
 from ._json import Json, dumps, present
@@ -50,8 +51,10 @@ _CONCLUSIVE = (
 )
 
 
-@dataclass
+@dataclass(eq=False)
 class Call:
+    """Serves one operation at a time, because it is what holds a turn."""
+
     method: str
     path: str
     params: Json | None = None
@@ -105,31 +108,21 @@ class _Nodes:
 class Session:
     def __init__(
         self,
-        addresses: str | Sequence[str] | None,
+        given: list[str],
+        connections: Connections,
         token: str | TokenFunction | None,
         timeout: float,
         start: Start,
         cluster_id: str | None,
     ) -> None:
-        if addresses is None:
-            addresses = os.environ.get("FIRN_URL") or _FIRN_UP
-        if isinstance(addresses, str):
-            addresses = addresses.split(",")
-        self._given = [address.strip().rstrip("/") for address in addresses]
-        if any("?" in url or "#" in url for url in self._given):  # not shown, since it may have a secret
-            raise ValueError("an address has a query or a fragment; pass options as keyword arguments")
-        if not self._given or not all(url.startswith(("http://", "https://")) for url in self._given):
-            raise ValueError(
-                f"the addresses {self._given} are not valid; pass URLs like http://127.0.0.1:7420"
-            )
         if timeout <= 0:
             raise ValueError(f"the timeout is {timeout}; pass a positive number of seconds")
         self.timeout = timeout
-        self._start = start
+        self._given, self._connections, self._start = given, connections, start
         self._sign_in(token)
         self._nodes = _Nodes(self._given[0])
         self._cluster = Cluster(self._given, cluster_id)
-        self._surveys = Surveys(self._given, self._cluster)
+        self._surveys = Surveys(given, self._cluster, lambda operation: connections.pool().start(operation))
         self._began_in = _ANY_STORE  # see for_operation
         self._checkpoints: tuple[str, ...] = ()  # see rely_on
         self._streams_from = ""  # the node that the operation's stream comes from
@@ -181,48 +174,47 @@ class Session:
         while True:
             if self._source:
                 yield from _wait_for_token(self._source, end, failures, uncertain)
-            if queue and not (yield TakeTurn(queue, end - monotonic())):
-                yield EndTurn()
-                crowded = f"too many calls of /v1/{call.path} were waiting; send fewer, or raise the timeout"
-                failures["this client"] = errors.UnavailableError(crowded)
-                raise out_of_time(failures, uncertain)
-            token = self._source.kept if self._source else self._fixed
-            if token and refused and token.text == refused[0]:
-                yield EndTurn()
-                token.refused = True
-                raise final_error(refused[1], uncertain)
-            refused = None
-            if self._surveys.is_due(self._nodes.current):
-                yield from self._survey(token)
-            if (conflict := self._surveys.lineage.conflict) and (call.changes or call.takes):
-                yield EndTurn()
-                raise final_error(errors.UnavailableError(conflict), uncertain)
-            url, began, sent = self._nodes.current, monotonic(), False
-            limit = max(min(patience, end - began - call.wait, 300), 0.05)
-            store = _ANY_STORE
+            turns = self._connections.pool().turns
             try:
-                store = yield from self._check(url, token, min(limit, 2))
-                self._refuse_other_than_first(store)
-                if token and token.on_trial and (call.wait or call.long or call.blocks):
-                    yield from self._try_out(url, token, min(limit, 2))
-                sent = True
-                answer = yield from self._send(url, call, token, body, limit, store)
-                call.may_be_applied = True
-                self._began_in = store if store.cluster else self._store()
-                yield EndTurn()
-                return answer
-            except SharingRefused:
-                yield EndTurn()
-                continue
-            except TransportError as lost:
-                error = from_transport(url, lost, self._nodes.reached)
-            except errors.FirnError as refusal:
-                error = refusal
-                if self._source and token and isinstance(error, errors.UnauthenticatedError):
+                if queue and not (yield from turns.take(queue, call, end - monotonic())):
+                    crowded = f"too many calls of /v1/{call.path} waited; send fewer, or raise the timeout"
+                    failures["this client"] = errors.UnavailableError(crowded)
+                    raise out_of_time(failures, uncertain)
+                token = self._source.kept if self._source else self._fixed
+                if token and refused and token.text == refused[0]:
                     token.refused = True
-                    if not token.on_trial:  # by now, for a node may hold a request until the token ends
-                        refused = token.text, error
-            yield EndTurn()
+                    raise final_error(refused[1], uncertain)
+                refused = None
+                if self._surveys.is_due(self._nodes.current):
+                    yield from self._survey(token)
+                if (conflict := self._surveys.lineage.conflict) and (call.changes or call.takes):
+                    raise final_error(errors.UnavailableError(conflict), uncertain)
+                url, began, sent = self._nodes.current, monotonic(), False
+                limit = max(min(patience, end - began - call.wait, 300), 0.05)
+                store = _ANY_STORE
+                try:
+                    store = yield from self._check(url, token, min(limit, 2))
+                    self._refuse_other_than_first(store)
+                    if token and token.on_trial and (call.wait or call.long or call.blocks):
+                        yield from self._try_out(url, token, min(limit, 2))
+                    sent = True
+                    answer = yield from self._send(url, call, token, body, limit, store)
+                    call.may_be_applied = True
+                    self._began_in = store if store.cluster else self._store()
+                    return answer
+                except SharingRefused:
+                    continue
+                except TransportError as lost:
+                    error = from_transport(url, lost, self._nodes.reached)
+                except errors.FirnError as refusal:
+                    error = refusal
+                    if self._source and token and isinstance(error, errors.UnauthenticatedError):
+                        token.refused = True
+                        if not token.on_trial:  # by now, for a node may hold a request until the token ends
+                            refused = token.text, error
+            finally:
+                if queue:
+                    turns.leave(queue, call)
             if refused:
                 failures[url] = error
                 self._nodes.checked = _UNCHECKED  # the question for the members may have been refused too
@@ -271,7 +263,7 @@ class Session:
             self._refuse_other_than_first(self._store())
         chunk: bytes = yield Receive(seconds)
         if self._surveys.is_due(self._nodes.current):  # apart, because a request would end the stream
-            yield Launch(self._survey(self._source.kept if self._source else self._fixed))
+            self._connections.pool().start(self._survey(self._source.kept if self._source else self._fixed))
         return chunk
 
     @contextmanager
@@ -342,7 +334,8 @@ class Session:
         if self._checkpoints and call.path not in ("cluster", "whoami"):
             request.checkpoints = ", ".join(self._checkpoints[:_CHECKPOINTS_MAX])
         if call.path == "append" and not request.checkpoints:  # a shared request has one header for all
-            response = yield from send_append(request)
+            pool = self._connections.pool()
+            response = yield from send_append(request, pool.appends, lambda: pool.turns.leave("append", call))
         elif len(request.query) > _URL_LONG and call.path in _QUERY_ROUTES:
             in_body = dumps(present(**(call.params or {}))).encode()
             response = yield Send(replace(request, method="POST", query="", body=in_body))
@@ -473,6 +466,19 @@ def _request(
         call.stream,
         store.history,
     )
+
+
+def choose_addresses(addresses: str | Sequence[str] | None) -> list[str]:
+    if addresses is None:
+        addresses = os.environ.get("FIRN_URL") or _FIRN_UP
+    if isinstance(addresses, str):
+        addresses = addresses.split(",")
+    given = [address.strip().rstrip("/") for address in addresses]
+    if any("?" in url or "#" in url for url in given):  # not shown, since it may have a secret
+        raise ValueError("an address has a query or a fragment; pass options as keyword arguments")
+    if not given or not all(url.startswith(("http://", "https://")) for url in given):
+        raise ValueError(f"the addresses {given} are not valid; pass URLs like http://127.0.0.1:7420")
+    return given
 
 
 def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | TokenFunction | None:

@@ -19,7 +19,7 @@ from time import monotonic
 from typing import Any
 
 from ._answers import parse_answer
-from ._effects import EndTurn, JoinAppends, Operation, Receive, Send, WaitForSignal
+from ._effects import Operation, Receive, Send, WaitForSignal
 from ._http import NotSent, Request, Response, TransportError
 from ._signals import Signal
 
@@ -54,7 +54,6 @@ class _Lane:
 class Line:
     """One caller's attempt."""
 
-    appends: SharedAppends
     lane: _Lane
     request: Request
     signal: Signal | None = None  # is set once there is an outcome
@@ -63,12 +62,19 @@ class Line:
     is_first: bool = False
 
 
-def send_append(request: Request) -> Operation[Response]:
+def send_append(
+    request: Request, appends: SharedAppends, end_turn: Callable[[], None]
+) -> Operation[Response]:
     """Takes the place of Send. May also raise SharingRefused."""
-    line: Line | None = yield JoinAppends(request)
+    line = appends.join(request)
     try:
         if line and line.signal:
-            yield from _wait(line, line.signal)
+            if not line.is_first:
+                end_turn()
+            elif not (yield WaitForSignal(line.signal, _GATHER_SECONDS)):
+                appends.hurry(line)
+            if line.outcome is None and not (yield WaitForSignal(line.signal, request.silence_seconds or 0)):
+                appends.time_out(line)
             if isinstance(line.outcome, Response):
                 return line.outcome
             if isinstance(line.outcome, Exception):
@@ -77,18 +83,7 @@ def send_append(request: Request) -> Operation[Response]:
         return response
     finally:
         if line:
-            line.appends.leave(line)
-
-
-def _wait(line: Line, signal: Signal) -> Operation[None]:
-    if not line.is_first:
-        yield EndTurn()
-    elif (yield WaitForSignal(signal, _GATHER_SECONDS)):
-        return
-    else:
-        line.appends.hurry(line)
-    if not (yield WaitForSignal(signal, line.request.silence_seconds or 0)):
-        line.appends.time_out(line)
+            appends.leave(line)
 
 
 class SharedAppends:
@@ -114,10 +109,10 @@ class SharedAppends:
             lane = self._lanes.get(key) or self._lanes.setdefault(key, _Lane(key))
             if lane.in_flight < _IN_FLIGHT and not lane.waiting:
                 lane.in_flight += 1
-                return Line(self, lane, request, None, _Turn.ALONE)
+                return Line(lane, request, None, _Turn.ALONE)
             if len(lane.waiting) == _LINES_MAX or lane.waiting_bytes + len(body) >= _REQUEST_BYTES_MAX:
                 full = self._depart(lane)
-            line = Line(self, lane, request, self._new_signal(), None, True, not lane.waiting)
+            line = Line(lane, request, self._new_signal(), None, True, not lane.waiting)
             lane.waiting.append(line)
             lane.waiting_bytes += len(body) + 1
         self._start(full)

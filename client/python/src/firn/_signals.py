@@ -16,7 +16,7 @@ class ThreadSignal:
     def set(self) -> None:
         self._lock.release()
 
-    def wait(self, seconds: float) -> bool:
+    async def wait(self, seconds: float) -> bool:
         return self._lock.acquire(timeout=max(seconds, 0))
 
 

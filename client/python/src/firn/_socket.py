@@ -39,16 +39,13 @@ class BlockingSocket:
 
     async def read(self, seconds: float | None, stop: Stop | None) -> bytes:
         """Returns no bytes once the peer has closed the connection."""
-        if stop is None:
-            self._set_timeout(seconds)
-            return self._socket.recv(_PIECE_BYTES)
         end = inf if seconds is None else monotonic() + seconds
-        self._set_timeout(POLL_SECONDS)
+        self._set_timeout(seconds if stop is None else POLL_SECONDS)
         while True:
             try:
                 return self._socket.recv(_PIECE_BYTES)
             except TimeoutError:
-                if stop.is_set() or monotonic() >= end:
+                if stop is None or stop.is_set() or monotonic() >= end:
                     raise
 
     def is_quiet(self) -> bool:

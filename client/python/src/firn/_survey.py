@@ -4,14 +4,13 @@ Calls start the surveys, so an idle client makes none. A call waits long only if
 """
 
 from collections.abc import Callable, Collection, Sequence
-from contextlib import suppress
 from functools import partial
 from math import inf
 from time import monotonic
 
 from . import errors
 from ._cluster import Cluster, Probe, Shown, log
-from ._effects import Launch, Operation, WaitForSignal
+from ._effects import Operation, WaitForSignal
 from ._http import Store
 from ._lineage import Lineage
 from ._signals import Signal
@@ -21,21 +20,18 @@ _INTERVAL_SECONDS = 5.0
 _FIRST_GRACE_SECONDS = 0.5  # how long a call waits for the answers, unless the choice may change
 _GRACE_SECONDS = 0.1
 
+type Launch = Callable[[Operation[None]], Signal]  # see Pool.start
+
 
 class _Poll:
     """A question to several addresses at once."""
 
-    def __init__(self) -> None:
-        self.answers: dict[str, Shown] = {}
-        self._pending: dict[str, Signal] = {}
-
-    def start(self, urls: Sequence[str], ask: Callable[[str], Operation[Shown]]) -> Operation[None]:
+    def __init__(self, launch: Launch, urls: Sequence[str], ask: Callable[[str], Operation[Shown]]) -> None:
         def record(url: str) -> Operation[None]:
-            with suppress(RuntimeError):  # the client is closed
-                self.answers[url] = yield from ask(url)
+            self.answers[url] = yield from ask(url)
 
-        for url in urls:
-            self._pending[url] = yield Launch(record(url))
+        self.answers: dict[str, Shown] = {}
+        self._pending = {url: launch(record(url)) for url in urls}
 
     def wait(self, seconds: float, but_not_for: Collection[str] = ()) -> Operation[None]:
         end = monotonic() + seconds
@@ -47,9 +43,9 @@ class _Poll:
 class Surveys:
     """Threads share this without a lock. Each change is one assignment."""
 
-    def __init__(self, given: Sequence[str], cluster: Cluster) -> None:
+    def __init__(self, given: Sequence[str], cluster: Cluster, launch: Launch) -> None:
         self._given = list(dict.fromkeys(given))
-        self._cluster = cluster
+        self._cluster, self._launch = cluster, launch
         self._slow: set[str] = set()  # the addresses whose last answer took longer than the grace
         self.lineage = Lineage()
         self._asked = -inf
@@ -80,9 +76,8 @@ class Surveys:
         cluster, is_first = self._cluster.id, self.lineage.own is None
         if not is_first:
             self._asked = monotonic()  # other calls need not wait
-        poll = _Poll()
         slow = set() if is_first else self._slow.copy()
-        yield from poll.start(self._given, partial(self._ask, probe))
+        poll = _Poll(self._launch, self._given, partial(self._ask, probe))
         yield from poll.wait(_FIRST_GRACE_SECONDS if is_first else _GRACE_SECONDS, slow)
         early = poll.answers.copy()
         self._slow.update(url for url in self._given if url not in early)
@@ -138,8 +133,7 @@ class Surveys:
         A learned address gets no token here. A store with users then only confirms the ids that are named.
         """
         store = Store(self._cluster.id, own)
-        poll = _Poll()
         learned = [url for url in members if url not in self._given]
-        yield from poll.start(learned, lambda url: probe(url, False, store))
+        poll = _Poll(self._launch, learned, lambda url: probe(url, False, store))
         yield from poll.wait(2 * SURVEY_SECONDS)
         return {url: own for url, history in self._histories(poll.answers.copy()).items() if history == own}
