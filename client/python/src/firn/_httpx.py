@@ -9,7 +9,7 @@ from typing import Any, cast
 
 import httpx
 
-from ._connections import process
+from ._connections import Connection, process
 from ._http import CLUSTER_HEADER, NotSent, Request, Response
 from ._stop import Stop, wait_for_job
 from ._tokens import in_thread
@@ -35,7 +35,7 @@ def connector(http: object, is_async: bool) -> Callable[[str], HttpxConnection]:
     return connect
 
 
-class HttpxConnection:
+class HttpxConnection(Connection):
     """Serves one request."""
 
     _response: httpx.Response | None = None
@@ -47,8 +47,14 @@ class HttpxConnection:
     async def send(self, request: Request, stop: Stop | None) -> Response:
         http, url = self._http, request.address + request.target()
         timeout = httpx.Timeout(request.silence_seconds, connect=request.connect_seconds)
+        params = httpx.URL(url).params  # otherwise the client's own would replace them
         self._request = sent = http.build_request(
-            request.method, url, headers=request.headers(), content=request.body, timeout=timeout
+            request.method,
+            url,
+            params=params,
+            headers=request.headers(),
+            content=request.body,
+            timeout=timeout,
         )
         try:
             if isinstance(http, httpx.AsyncClient):
@@ -73,12 +79,6 @@ class HttpxConnection:
         if isinstance(pieces := self._pieces, AsyncIterator):
             return await anext(pieces, b"")
         return self._call(lambda: next(pieces, b""), stop)
-
-    def finish(self) -> bool:
-        return False
-
-    def is_fresh(self) -> bool:
-        return False
 
     def close(self, failed: bool = False) -> None:
         if self._response is None or self._response.is_closed:
