@@ -104,7 +104,12 @@ func empty(workDir string) error {
 // removeSibling removes an emptied work directory. Windows allows that only once it is unlocked, so
 // another restore may have taken it meanwhile. It then stays for that one.
 func (t *Target) removeSibling() error {
-	_ = diskfs.Private.Remove(filepath.Join(t.sibling(), lockFile))
+	names, _ := diskfs.Private.List(t.sibling())
+	for _, name := range names {
+		if name == lockFile || dirkind.IsIncidental(name) {
+			_ = diskfs.Private.Remove(filepath.Join(t.sibling(), name))
+		}
+	}
 	_ = diskfs.Private.Remove(t.sibling())
 	return diskfs.SyncDir(diskfs.Private, filepath.Dir(t.path))
 }

@@ -86,6 +86,9 @@ func TestUsableTargets(t *testing.T) {
 		{"vol/lost+found/", "vol", "vol"},
 		{"new.restoring/engine/stale", "new", "new"},
 		{"new.restoring/store/engine/stale new.restoring/store/restored", "new", "new"},
+		{"new.restoring/.DS_Store new.restoring/._LOCK", "new", "new"},
+		{"vol/.DS_Store vol.restoring/.DS_Store", "vol", "vol"},
+		{"vol/engine/stale vol/.restoring/restored vol/.restoring/.DS_Store", "vol", "vol"},
 		{"vol/LOCK vol.restoring/engine/stale", "vol", "vol"},
 		{"vol/ vol.restoring/LOCK vol.restoring/store/engine/stale", "vol", "vol"},
 		{"vol/.restoring/engine/stale vol/.restoring/restored", "vol", "vol"},
@@ -104,6 +107,13 @@ func TestUsableTargets(t *testing.T) {
 			t.Errorf("%+v: the directory was replaced", c)
 		}
 	}
+}
+
+func TestAFileManagerShowsTheWorkDirectoryDuringARestore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	check(t, fill(t, "new", func() error { return os.WriteFile("new.restoring/.DS_Store", nil, 0o600) }))
+	check(t, os.RemoveAll("new"))
+	check(t, target.CheckFinished("new"))
 }
 
 func TestUnusableTargets(t *testing.T) {
