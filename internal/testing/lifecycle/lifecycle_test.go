@@ -37,12 +37,15 @@ func TestLifecycle(t *testing.T) {
 		cluster.expectNotes(notes)
 	}
 
-	t.Log("erase and purge")
+	t.Log("back up, erase and purge")
+	earlier := t.TempDir()                              // outside the search: this backup keeps the name
+	cluster.run("backup", "create", earlier)            // its checkpoint has hard links to the store's open files
 	browsedDir(t, store, filepath.Join("n1", "outbox")) // a purge waits until it has no older copies
 	cluster.run("erase", "--stream", "person-1", "--purge", "--yes")
 	cluster.run("verify")
 
-	t.Log("back up twice")
+	t.Log("back up again, and twice to a new place")
+	cluster.run("backup", "create", earlier)
 	for range 2 {
 		cluster.run("backup", "create", backups)
 		browse(t, backups)
