@@ -73,12 +73,13 @@ func (x *Exported) groupText(ctx context.Context, store Store, item *Item) ([]by
 	return item.Text, nil
 }
 
-var unsafeInFileName = regexp.MustCompile(`^\.|[^A-Za-z0-9._-]`)
+// unsafeInFileName captures the names that Windows keeps for devices, even with an extension.
+var unsafeInFileName = regexp.MustCompile(`^\.|[^A-Za-z0-9._-]|(?i:^(con|prn|aux|nul|com\d|lpt\d)(?:\.|$))`)
 
 // freePath returns a path that differs from the taken ones, also where case does not matter.
 func freePath(item *Item, taken map[string]bool) string {
 	const nameBytesMax = 128
-	name, extension := unsafeInFileName.ReplaceAllString(item.Name, "_"), ".yaml"
+	name, extension := unsafeInFileName.ReplaceAllString(item.Name, "${1}_"), ".yaml"
 	if item.Kind == Schema {
 		extension = ".json"
 	}
