@@ -195,17 +195,7 @@ func (p *Place) writeManifest(m *Manifest) error {
 		}
 		m.Name = fmt.Sprintf("%s-%d", base, n)
 	}
-	if err := p.fs.MkdirAll(p.path(unfinishedDir), 0o700); err != nil {
-		return err
-	}
-	draft := p.path(unfinishedDir, "manifest")
-	if err := diskfs.Write(p.fs, draft, m.append(nil)); err != nil {
-		return err
-	}
-	if err := p.fs.Rename(draft, p.path(manifestsDir, m.Name)); err != nil {
-		return err
-	}
-	return diskfs.SyncDir(p.fs, p.path(manifestsDir))
+	return p.replace(p.path(manifestsDir, m.Name), "manifest", m.append(nil))
 }
 
 func (t *directoryTarget) ReadBack(context.Context) (*Manifest, error) {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/diskfs"
 )
 
 // storedErasures is the content of a place's file "erasures".
@@ -198,15 +197,5 @@ func (p *Place) writeErasures(list *erasureList) error {
 	if err != nil {
 		return err
 	}
-	if err := p.fs.MkdirAll(p.path(unfinishedDir), 0o700); err != nil {
-		return err
-	}
-	draft := p.path(unfinishedDir, erasuresFile)
-	if err := diskfs.Write(p.fs, draft, text); err != nil {
-		return err
-	}
-	if err := p.fs.Rename(draft, p.path(erasuresFile)); err != nil {
-		return err
-	}
-	return diskfs.SyncDir(p.fs, p.dir)
+	return p.replace(p.path(erasuresFile), erasuresFile, text)
 }

@@ -104,6 +104,21 @@ func (p *Place) read(path string) ([]byte, error) {
 	return io.ReadAll(f)
 }
 
+// replace writes a file atomically and durably, through a draft among the unfinished files.
+func (p *Place) replace(path, draftName string, content []byte) error {
+	if err := p.fs.MkdirAll(p.path(unfinishedDir), 0o700); err != nil {
+		return err
+	}
+	draft := p.path(unfinishedDir, draftName)
+	if err := diskfs.Write(p.fs, draft, content); err != nil {
+		return err
+	}
+	if err := p.fs.Rename(draft, path); err != nil {
+		return err
+	}
+	return diskfs.SyncDir(p.fs, p.fs.PathDir(path))
+}
+
 // lock keeps other processes out while a backup is taken or removed.
 func (p *Place) lock() (io.Closer, error) {
 	lock, err := p.fs.Lock(p.path(lockFile))
