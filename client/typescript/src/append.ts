@@ -68,6 +68,7 @@ export async function append(
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
     const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
     isStored = true;
+    if (answer.position === undefined) throw new Error("the answer is not from Firn's API");
     const done = decodeInto<Appended>({ schedules: [] }, answer);
     for (const { key, doomed, warning } of done.schedules) {
       const warn = (kind: string, text: string) => {

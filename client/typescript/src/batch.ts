@@ -160,7 +160,7 @@ export class Batch {
   async #renew(token: string, signal: AbortSignal): Promise<void> {
     let { takenAt: renewedAt, leaseMs } = this.#timing;
     for (;;) {
-      await pause(Math.max(renewedAt + leaseMs / 3 - performance.now(), 0), signal);
+      await pause(renewedAt + leaseMs / 3 - performance.now(), signal);
       try {
         leaseMs = await this.#slot.api.extend(token, { signal, timeout: leaseMs });
       } catch (error) {

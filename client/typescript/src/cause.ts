@@ -47,6 +47,6 @@ export function causeIds(event?: Cause): CauseIds {
 function within<T>(ids: CauseIds, run: () => T): T {
   if (current) return current.run(ids, run);
   throw new UnsupportedError(
-    "causedBy and correlated need AsyncLocalStorage, which browsers lack; pass the causedBy option to append, or set correlationId on each event",
+    "causedBy and correlated need AsyncLocalStorage, which browsers and Workers without nodejs_compat lack; pass the causedBy option to append, or set correlationId on each event",
   );
 }

@@ -47,19 +47,17 @@ export class Http {
 
 /** Not every runtime says why a request failed. In a browser any request may have arrived. */
 function networkError(thrown: unknown, reached: boolean): FirnError {
-  const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
-  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
-  const message = (cause instanceof Error && cause.message) || code || String(cause);
-  if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
+  // Under Jest, the errors of Node.js are not instances of Error. Deno's have no code.
+  const cause = Object(thrown).cause ?? thrown;
+  const { code, errors } = Object(cause);
+  const message = String(Object(cause).message || code || cause);
+  if (/CERT|UNABLE_TO_VERIFY/.test(code) || message.includes("invalid peer certificate")) {
     // Once a node was reached, a bad certificate is one node's fault, which a renewal can repair.
     const Class = reached ? UnavailableError : UnauthenticatedError;
     return new Class(`${message}; check the CA and the certificate's host names`, { cause });
   }
-  const wasNotSent = thrown instanceof NotSent || neverSent.has(code) || isEachAddressDown(cause);
+  // Node.js tries each address of a host name, and gives the error the code of the first.
+  const isEachDown = Array.isArray(errors) && errors.every((each) => each?.syscall === "connect");
+  const wasNotSent = thrown instanceof NotSent || neverSent.has(code) || isEachDown;
   return new (wasNotSent ? UnavailableError : UnknownError)(message, { cause });
-}
-
-/** Node.js tries each address of a host name, and gives the error the code of the first. */
-function isEachAddressDown(cause: unknown): boolean {
-  return cause instanceof AggregateError && cause.errors.every((e) => e?.syscall === "connect");
 }

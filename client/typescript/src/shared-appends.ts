@@ -48,10 +48,8 @@ export class SharedAppends {
     const key = `${address} ${clusterId} ${headers[historyHeader]} ${headers.Authorization}`;
     let route = this.#routes.get(key);
     if (!route) {
-      route = new Route(this.#http, {
-        idle: () => this.#routes.delete(key),
-        refused: () => this.#pausedUntil.set(address, performance.now() + pauseMs),
-      });
+      const onRefused = () => this.#pausedUntil.set(address, performance.now() + pauseMs);
+      route = new Route(this.#http, () => this.#routes.delete(key), onRefused);
       this.#routes.set(key, route);
     }
     return route.add(new Line(append, bytes + 1));
@@ -73,23 +71,20 @@ class Line extends PendingExchange {
   }
 }
 
-interface RouteListener {
-  idle(): void;
-  refused(): void;
-}
-
 /** The appends for one address, token and cluster. */
 class Route {
   readonly #http: Http;
-  readonly #listener: RouteListener;
+  readonly #onIdle: () => void;
+  readonly #onRefused: () => void;
   #gathered: Line[] = [];
   #bytes = 0;
   #requests = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(http: Http, listener: RouteListener) {
+  constructor(http: Http, onIdle: () => void, onRefused: () => void) {
     this.#http = http;
-    this.#listener = listener;
+    this.#onIdle = onIdle;
+    this.#onRefused = onRefused;
   }
 
   add(line: Line): Line {
@@ -111,7 +106,7 @@ class Route {
     this.#bytes = 0;
     const [first] = lines;
     if (first) this.#send(first.append, lines);
-    else if (this.#requests === 0) this.#listener.idle();
+    else if (this.#requests === 0) this.#onIdle();
   };
 
   #send(first: Append, lines: Line[]): void {
@@ -139,7 +134,7 @@ class Route {
 
   #answerRest(lines: Line[], reply: Reply): void {
     const isRefused = refusesSharing(reply.status);
-    if (isRefused) this.#listener.refused();
+    if (isRefused) this.#onRefused();
     for (const line of lines) {
       if (!line.isOpen) continue;
       if (reply.status === 200) line.fail(new Error("the shared response lacks this append"));
@@ -149,7 +144,7 @@ class Route {
 
   #ended(): void {
     this.#requests--;
-    if (this.#gathered.length === 0 && this.#requests === 0) this.#listener.idle();
+    if (this.#gathered.length === 0 && this.#requests === 0) this.#onIdle();
     else if (this.#requests < requestsMax) this.#flush();
   }
 }

@@ -151,7 +151,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
       signal?.removeEventListener("abort", end);
       resolve();
     };
-    const timer = setTimeout(end, signal?.aborted ? 0 : ms);
+    const timer = setTimeout(end, signal?.aborted ? 0 : Math.min(Math.max(ms, 0), timerMaxMs));
     signal?.addEventListener("abort", end);
   });
 }
@@ -168,7 +168,7 @@ export async function waitAtMost(promise: Promise<void>, ms: number, signal?: Ab
   const abort = () => done.abort();
   signal?.addEventListener("abort", abort);
   try {
-    await Promise.race([promise, pause(Math.min(Math.max(ms, 0), 2 ** 31 - 1), done.signal)]);
+    await Promise.race([promise, pause(ms, done.signal)]);
   } finally {
     signal?.removeEventListener("abort", abort);
     abort();

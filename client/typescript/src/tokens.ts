@@ -1,6 +1,6 @@
 import { callsShareWork } from "#runtime";
 import { type FirnError, UnauthenticatedError, UnavailableError } from "./errors.js";
-import { pause, timerMaxMs } from "./time.js";
+import { pause } from "./time.js";
 
 /** Is called for the first request, and again when a node refuses the token that it has given. */
 export type TokenFunction = () => string | PromiseLike<string>;
@@ -76,8 +76,7 @@ export class TokenSource {
       const wake = () => woken.abort(null);
       this.#waiting.add(wake);
       signal?.addEventListener("abort", wake);
-      const ms = Math.min(deadline, this.#nextCall) - performance.now();
-      await pause(Math.min(Math.max(ms, 0), timerMaxMs), woken.signal);
+      await pause(Math.min(deadline, this.#nextCall) - performance.now(), woken.signal);
       signal?.removeEventListener("abort", wake);
       this.#waiting.delete(wake);
     }

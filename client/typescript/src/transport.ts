@@ -313,6 +313,8 @@ export class Transport {
           if (error.status !== 401) this.#bindTo(store);
           this.nodes.answered(this.probe, address);
         }
+        // A proxy may have replaced the node's answer to a change.
+        mayBeDone ||= call.ids !== undefined && Number(error.status) < 300;
         throw conclusive.has(error.kind) ? error : outcome(error);
       }
       if (call.unrepeatable && error.retry === "same-ids") {

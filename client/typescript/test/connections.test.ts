@@ -111,6 +111,16 @@ test("Node.js's proxy settings apply", async (t) => {
   assert.equal(await runModule(program, env), "8\n");
 });
 
+test("an empty variable names no proxy", async (t) => {
+  const node = await serve(t, (_, response) => response.end(body));
+  const program = `
+    import { Firn } from "@firndb/client";
+    globalThis.fetch = () => process.exit(1);
+    console.log((await new Firn("${node}").head()).position);`;
+  const env = { http_proxy: "", https_proxy: "", HTTP_PROXY: "", HTTPS_PROXY: "" };
+  assert.equal(await runModule(program, env), "7\n");
+});
+
 test("an append that gives up before it has a connection is never sent", async (t) => {
   const paths: string[] = [];
   const address = await serve(t, ({ url }, response) => {

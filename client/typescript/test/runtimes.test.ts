@@ -63,6 +63,20 @@ for (const name of ["node", "bun", "deno"] as const) {
     assert.equal(await run(commands[name](program)), "unknown\n");
     assert.deepEqual(broken, [true], "one request, on a connection that was used before");
   });
+
+  test(`${name}: an append whose connection is refused is not unknown`, async () => {
+    const program = `
+      import { once } from "node:events";
+      import { createServer } from "node:http";
+      import { Firn } from "@firndb/client";
+      const server = createServer((_, response) => response.setHeader("Connection", "close").end("{}"));
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      const firn = new Firn("http://127.0.0.1:" + server.address().port);
+      await firn.head();
+      await once(server.close(), "close");
+      console.log(await firn.append("a", [{ type: "A" }], { timeout: 100 }).catch(({ kind }) => kind));`;
+    assert.equal(await run(commands[name](program)), "unavailable\n");
+  });
 }
 
 test("Bun and Deno play the core of the scenarios", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { runInNewContext } from "node:vm";
 import * as client from "@firndb/client";
 import { Firn, FirnError, UnavailableError, UnknownError } from "@firndb/client";
 import { inCheckout, serve } from "./helpers.js";
@@ -49,6 +50,29 @@ test("an append is unknown only if an attempt may have arrived", async () => {
   await assert.rejects(firn.append("a", [{ type: "A", id }]), UnavailableError);
   mayArrive = 1;
   await assert.rejects(firn.append("a", [{ type: "A", id }]), { kind: "unknown", ids: [id] });
+});
+
+test("an append that gets a success from somebody else is unknown", async () => {
+  const id = client.newId();
+  for (const [body, status] of [
+    [null, 204],
+    ["<html>", 200],
+    ['{"ok":true}', 200],
+  ] as const) {
+    const firn = answering(() => new Response(body, { status }));
+    await assert.rejects(firn.append("a", [{ type: "A", id }]), { kind: "unknown", ids: [id] });
+  }
+});
+
+test("errors of another realm, as under Jest, keep their meaning", async () => {
+  const failing = (code: string) =>
+    answering(() => {
+      throw runInNewContext(`new TypeError("", { cause: Object.assign(Error(), { code }) })`, {
+        code,
+      });
+    });
+  await assert.rejects(failing("CERT_HAS_EXPIRED").head(), { kind: "unauthenticated" });
+  await assert.rejects(failing("ECONNREFUSED").head(), /ECONNREFUSED/);
 });
 
 test("a hanging node is left", async (t) => {

@@ -35,13 +35,13 @@ const worker = `
     },
   };`;
 
-const config = `
+const config = (date: string) => `
   using Workerd = import "/workerd/workerd.capnp";
   const config :Workerd.Config = (
     services = [
       (name = "main", worker = (
         modules = [(name = "main.mjs", esModule = embed "main.mjs")],
-        compatibilityDate = "2027-01-01",
+        compatibilityDate = "${date}",
       )),
       (name = "internet", network = (allow = ["127.0.0.1/32"])),
     ],
@@ -49,10 +49,13 @@ const config = `
   );`;
 
 /** Bundles the Worker as Wrangler does, and returns a function that sends it a request. */
-async function startWorker(t: TestContext): Promise<(path: string) => Promise<string>> {
+async function startWorker(
+  t: TestContext,
+  date = "2027-01-01",
+): Promise<(path: string) => Promise<string>> {
   const flags = ["--format=esm", "--conditions=workerd,worker,browser", "--external:node:*"];
   const path = join(dirname(bundle(worker, ...flags)), "config.capnp");
-  writeFileSync(path, config);
+  writeFileSync(path, config(date));
   const child = spawn("workerd", ["serve", path, "--control-fd=3"], {
     stdio: ["ignore", "inherit", "inherit", "pipe"],
   });
@@ -88,4 +91,9 @@ test("a request that ends midway holds up no other", { timeout: 60_000 }, async 
       assert.equal(await ask("decide/dropped-1"), "ok");
     }
   }
+});
+
+test("a Worker from before Node.js's modules were the default appends", async (t) => {
+  const ask = await startWorker(t, "2024-01-01");
+  assert.equal(await ask("decide/old-1"), "ok");
 });

@@ -1,12 +1,13 @@
 // Node.js. All clients of the process share the connections to an address.
 
-import { type Exchange, NotSent, PendingExchange, type Request } from "../exchange.js";
+import { type Exchange, NotSent, type Request } from "../exchange.js";
 import { viaFetch } from "../via-fetch.js";
 import { Connection } from "./connection.js";
 
 export { callsShareWork, commonHeaders, newLocalStorage } from "./server.js";
 
 const idleMaxMs = 4000; // as for fetch: many proxies close a connection after 5 s
+const proxyVariables = ["http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"];
 const unsafeInTarget = /[^!-~]/;
 const unsafeInHeader = /[^ -~]/;
 
@@ -18,9 +19,7 @@ export function startExchange(request: Request): Exchange {
     pools.set(request.address, pool);
     return request.streaming || pool.hasProxy ? viaFetch(request) : pool.start(request);
   } catch (cause) {
-    const exchange = new PendingExchange();
-    exchange.fail(new NotSent("the request was not sent", { cause }));
-    return exchange;
+    return { reply: Promise.reject(new NotSent("it was not sent", { cause })), abort() {} };
   }
 }
 
@@ -31,7 +30,7 @@ export function dropIdleConnections(address: string): void {
 /** It has no timer, which a test might fake. A node closes the connections of an idle client. */
 class Pool {
   /** The environment names a proxy. `fetch` has Node.js's rules for using it. */
-  readonly hasProxy = Object.keys(process.env).some((name) => /^https?_proxy$/i.test(name));
+  readonly hasProxy = proxyVariables.some((name) => process.env[name]);
   readonly #url: URL;
   readonly #path: string;
   /** The one that was used last is last. */

@@ -1,6 +1,6 @@
 // Bun, and what the other servers share with it.
 
-import { AsyncLocalStorage } from "node:async_hooks";
+import type { AsyncLocalStorage } from "node:async_hooks";
 
 export { callsShareWork, dropIdleConnections, startExchange } from "./browser.js";
 
@@ -11,5 +11,7 @@ export const commonHeaders: Readonly<Record<string, string>> = {
 };
 
 export function newLocalStorage<T>(): AsyncLocalStorage<T> | undefined {
-  return new AsyncLocalStorage();
+  // An import would keep a Worker without nodejs_compat from starting.
+  const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
+  return hooks && new hooks.AsyncLocalStorage();
 }
