@@ -41,7 +41,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     const sent: string[] = [];
     const fetch = async (_url: string, { body }: RequestInit) => {
       if (body) sent.push(JSON.parse(String(body)).schedules[0].id);
-      return Response.json({});
+      return Response.json({ position: 0 });
     };
     const changes = [
       { schedule: key, due: 0, events: [] },
