@@ -198,7 +198,12 @@ def test_a_request_whose_response_is_lost_is_not_sent_again(url: str, mode: str)
 @each_mode
 @pytest.mark.parametrize(
     ("status", "answer"),
-    [(200, b"{}"), (200, b'{"position":1,"repeated":false,"writes":7}'), (409, b'{"kind":"a","ids":[1]}')],
+    [
+        (200, b"{}"),
+        (200, b"<html>"),
+        (200, b'{"position":1,"repeated":false,"writes":7}'),
+        (409, b'{"kind":"a","ids":[1]}'),
+    ],
 )
 def test_a_garbled_answer_leaves_an_append_unknown(url: str, mode: str, status: int, answer: bytes) -> None:
     answers = [(400, b'{"kind":"invalid"}'), (status, answer)]  # the refusal ends any retries

@@ -43,12 +43,12 @@ def from_answer(problem: Json) -> errors.FirnError:
         return errors.UnknownError(f"an error's answer is garbled; check the address: {error!r}")
 
 
-def from_proxy(url: str, response: Response) -> errors.FirnError:
-    """Judges an answer that is not Firn's. After a 5xx, a proxy may have passed the request on."""
+def from_proxy(url: str, response: Response, changes: bool) -> errors.FirnError:
+    """Judges an answer that is not Firn's. After a 2xx or a 5xx, a proxy may have passed the request on."""
     status, text = response.status, response.content.decode(errors="replace")
     message = f"status {status} from {url} is not from Firn's API; check the address: {text[:200]!r}"
     may_be_garbled = response.cluster is not None or response.content[:1] in (b"", b"{")
-    if status >= 500 or status == 408 or (response.is_success and may_be_garbled):
+    if status >= 500 or status == 408 or (response.is_success and (changes or may_be_garbled)):
         return errors.UnknownError(message)
     known: dict[int, type[errors.FirnError]] = {
         401: errors.UnauthenticatedError,

@@ -356,7 +356,7 @@ class Session:
                 return answer
             if isinstance(answer.get("kind"), str):
                 raise from_answer(answer)
-        raise from_proxy(url, response)
+        raise from_proxy(url, response, call.changes)
 
     def _check(self, url: str, token: Token | None, limit: float) -> Operation[Store]:
         """Learns the members, and makes sure that the address has the client's store and is not too old."""

@@ -111,7 +111,7 @@ final class Exchange {
     if (response.isSuccess() && hasContent) {
       return response;
     }
-    throw Failures.ofResponse(url, response);
+    throw Failures.ofResponse(url, response, call.changes);
   }
 
   private void admit(Response response) {

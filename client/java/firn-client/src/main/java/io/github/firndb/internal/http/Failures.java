@@ -74,20 +74,20 @@ final class Failures {
   }
 
   /** Classifies a response that is not a result. */
-  static FirnException ofResponse(String url, Response response) {
+  static FirnException ofResponse(String url, Response response, boolean changes) {
     Json problem = response.json();
     if (problem == null || problem.find("kind").filter(Json::isString).isEmpty()) {
-      return ofProxy(url, response);
+      return ofProxy(url, response, changes);
     }
     try {
       return FirnException.fromProblem(problem);
     } catch (RuntimeException malformed) {
-      return causedBy(malformed, ofProxy(url, response));
+      return causedBy(malformed, ofProxy(url, response, changes));
     }
   }
 
-  /** After a 5xx, or a response that was cut short, a proxy may have passed the request on. */
-  private static FirnException ofProxy(String url, Response response) {
+  /** After a 2xx or a 5xx, a proxy may have passed the request on. */
+  private static FirnException ofProxy(String url, Response response, boolean changes) {
     int status = response.status();
     String text = response.excerpt();
     String what =
@@ -95,8 +95,8 @@ final class Failures {
     String message =
         "status " + status + " from " + url + what + "; check the address: \"" + text + "\"";
     boolean mayBeResult = text.isEmpty() || text.startsWith("{") || response.clusterId() != null;
-    boolean cutShort = response.isSuccess() && mayBeResult;
-    if (status >= 500 || status == 408 || cutShort) {
+    boolean mayBeDone = response.isSuccess() && (changes || mayBeResult);
+    if (status >= 500 || status == 408 || mayBeDone) {
       return new UnknownOutcomeException(message);
     }
     return switch (status) {

@@ -161,6 +161,12 @@ class RetryTest {
   }
 
   @Test
+  void pageOfProxyAfterChangeIsUnknown() {
+    node.replies(reply(200, "<html>"), reply(400, "{\"kind\":\"invalid\"}"));
+    assertThatThrownBy(() -> session.call(APPEND)).isInstanceOf(UnknownOutcomeException.class);
+  }
+
+  @Test
   void resultThatIsTooDeepIsNotRetried() {
     node.replies(reply(200, "{\"state\":" + "[".repeat(5000) + "]".repeat(5000) + "}"));
     assertThatThrownBy(() -> session.persist(HEAD)).isInstanceOf(TooLargeException.class);

@@ -149,7 +149,7 @@ class SharedAppendsTest {
     final Future<Boolean> request = node.inBackground(sending(sent));
 
     assertThat(sent.get(0).result.get().orElseThrow().json()).isEqualTo(body(0));
-    assertThat(Failures.ofResponse("", sent.get(2).result.get().orElseThrow()))
+    assertThat(Failures.ofResponse("", sent.get(2).result.get().orElseThrow(), true))
         .isInstanceOf(ConflictException.class);
     assertThat(sent.get(1).result).isNotDone();
     for (var socket : node.connections) {
