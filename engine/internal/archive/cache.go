@@ -27,7 +27,8 @@ type cache struct {
 
 	mu     sync.Mutex
 	pages  map[pageID]*list.Element
-	recent *list.List // of *cachedPage, the last used one first
+	adding map[pageID]bool // whose files are being written
+	recent *list.List      // of *cachedPage, the last used one first
 	bytes  int64
 	hot    []*cachedPage // those that are in memory too, the oldest first
 }
@@ -49,7 +50,7 @@ const (
 )
 
 func openCache(fs vfs.FS, dir string, bytesMax int64, wanted func(id uint64) bool) *cache {
-	c := &cache{fs: fs, dir: dir, wanted: wanted, pages: map[pageID]*list.Element{}, recent: list.New()}
+	c := &cache{fs: fs, dir: dir, wanted: wanted, pages: map[pageID]*list.Element{}, adding: map[pageID]bool{}, recent: list.New()}
 	if bytesMax == 0 {
 		return c
 	}
@@ -111,21 +112,32 @@ func (c *cache) get(o *command.Object, number int) []byte {
 	return b
 }
 
-// has reports whether a page is listed.
-func (c *cache) has(o *command.Object, number int) bool {
+// beginAdding reports whether a page is new, and nobody else is adding it.
+func (c *cache) beginAdding(id pageID) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.pages[pageID{o.ID, number}] != nil
+	if c.pages[id] != nil || c.adding[id] {
+		return false
+	}
+	c.adding[id] = true
+	return true
+}
+
+func (c *cache) endAdding(id pageID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.adding, id)
 }
 
 // add keeps a page, unless its object is no longer in use.
 func (c *cache) add(o *command.Object, number int, b []byte) {
 	c.writing.RLock()
 	defer c.writing.RUnlock()
-	if c.pagesMax == 0 || !c.wanted(o.ID) || c.has(o, number) {
+	page := &cachedPage{id: pageID{o.ID, number}, bytes: len(b)}
+	if c.pagesMax == 0 || !c.wanted(o.ID) || !c.beginAdding(page.id) {
 		return
 	}
-	page := &cachedPage{id: pageID{o.ID, number}, bytes: len(b)}
+	defer c.endAdding(page.id)
 	f, err := c.fs.Create(c.path(page.id), vfs.WriteCategoryUnspecified)
 	if errors.Is(err, os.ErrNotExist) && diskfs.MakeDir(c.fs, c.dir) == nil {
 		f, err = c.fs.Create(c.path(page.id), vfs.WriteCategoryUnspecified)

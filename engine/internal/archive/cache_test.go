@@ -6,12 +6,31 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/firndb/firn/engine/command"
 )
 
-// If two readers add a page, it can be evicted after the second has written the file and before it
-// lists the page.
+// Windows does not replace a file while another goroutine writes it.
+func TestCacheWritesAPageOnce(t *testing.T) {
+	var c *cache
+	writes, object := 0, &command.Object{ID: 1}
+	secondReader := errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileWrite {
+			if writes++; writes == 1 {
+				c.add(object, 0, []byte("page"))
+			}
+		}
+		return nil
+	})
+	c = openCache(errorfs.Wrap(vfs.NewMem(), secondReader), "cache", PageBytes, func(uint64) bool { return true })
+	c.add(object, 0, []byte("page"))
+	if writes != 1 || c.size() != 4 {
+		t.Errorf("the page was written %d times, and the cache has %d bytes", writes, c.size())
+	}
+}
+
+// Somebody may have cleared the cache's directory.
 func TestCacheForgetsAnUnwantedPageWithoutAFile(t *testing.T) {
 	fs, wanted := vfs.NewMem(), true
 	c := openCache(fs, "cache", PageBytes, func(uint64) bool { return wanted })

@@ -31,6 +31,8 @@ const sumsFile = "sums"
 // changes, and no other table of the same store gets its name. The zero value is
 // empty. It must not be used for another store, or after the store was replaced.
 type TableSums struct {
+	saving sync.Mutex // Windows does not replace a file that is being written
+
 	mu      sync.Mutex
 	all     map[fileInfo]Sum
 	unsaved bool
@@ -60,6 +62,8 @@ func (t *TableSums) Load(fs vfs.FS, dir string) {
 // Save writes the sums to a store's directory, if there are new ones. It does not sync,
 // because losing them costs only time.
 func (t *TableSums) Save(fs vfs.FS, dir string) error {
+	t.saving.Lock()
+	defer t.saving.Unlock()
 	t.mu.Lock()
 	unsaved := t.unsaved
 	t.unsaved = false

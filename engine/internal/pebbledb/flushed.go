@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -32,13 +33,16 @@ const flushedFile = "flushed"
 
 // Flush flushes the store in dir, and records that it has the entries up to applied.
 // Pebble retries forever, so Flush stops waiting when the store has failed.
-func Flush(db DB, fs vfs.FS, dir string, applied uint64, f *Failure) error {
+// It writes the file under the store's noting, because Windows does not replace a file that is being written.
+func Flush(db DB, fs vfs.FS, dir string, applied uint64, f *Failure, noting *sync.Mutex) error {
 	flushed, err := db.AsyncFlush()
 	if err != nil {
 		return err
 	}
 	select {
 	case <-flushed:
+		noting.Lock()
+		defer noting.Unlock()
 		return noteFlushed(fs, dir, applied, f)
 	case <-f.done:
 		return f.err

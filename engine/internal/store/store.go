@@ -58,6 +58,8 @@ type Local struct {
 	isClosed bool // guarded by inUse
 	closing  sync.Once
 
+	notingFlush sync.Mutex // see pebbledb.Flush
+
 	Followers wakeup.Index // those that wait at the head
 
 	waiting sync.Mutex    // no other lock is taken while it is held

@@ -25,6 +25,6 @@ func (s *Local) Flush() error {
 		return err
 	}
 	return s.Direct.Flush(func() error {
-		return pebbledb.Flush(s.DB, s.Disk, s.DataDir, s.State().Progress.Index, s.Failure)
+		return pebbledb.Flush(s.DB, s.Disk, s.DataDir, s.State().Progress.Index, s.Failure, &s.notingFlush)
 	})
 }
