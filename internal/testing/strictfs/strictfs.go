@@ -76,7 +76,7 @@ func (r rules) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (v
 
 // Create removes a file that has the name.
 func (r rules) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	r.check("replace", name, false)
+	r.check("replace", name, true)
 	return r.FS.Create(name, category)
 }
 

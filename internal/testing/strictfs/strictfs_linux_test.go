@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 func TestRules(t *testing.T) {
@@ -24,6 +26,7 @@ func TestRules(t *testing.T) {
 			allowsReaders bool
 		}{
 			{"remove", fs.Remove, true},
+			{"create again", func(file string) error { return diskfs.Write(fs, file, nil) }, true},
 			{"rename", func(file string) error { return fs.Rename(file, file+"3") }, true},
 			{"rename over", func(file string) error { return fs.Rename(file+"2", file) }, false},
 			{"remove the directory", func(file string) error { return fs.RemoveAll(filepath.Dir(file)) }, false},

@@ -94,6 +94,7 @@ func (t *tracking) OpenReadWrite(name string, category vfs.DiskWriteCategory, op
 }
 
 func (t *tracking) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	t.forget(name) // its readers keep the old file
 	f, err := t.FS.Create(name, category)
 	return t.track(name, false, f, err)
 }
