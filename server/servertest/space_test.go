@@ -131,7 +131,7 @@ func TestAllDisksAreFull(t *testing.T) {
 			t.Fatal("there is room on all disks, and appends are still refused")
 		}
 	}
-	log := servertest.Agree(t, db, c.Address(0), c.Address(1), c.Address(2))
+	log := servertest.Agree(t, servertest.Dial(t, c.Addresses, client.Options{}), c.Address(0), c.Address(1), c.Address(2))
 	for _, e := range log {
 		if e.Type == "Refused" {
 			t.Error("an append was refused for want of space, and was done")
