@@ -64,11 +64,12 @@ func (w *writer) forget(ctx context.Context, gone *goneEvents) error {
 		return nil
 	}
 	_, err := w.dir.FS.Stat(w.dir.file(forgettingFile))
-	gone.readAll = gone.readAll || err == nil
-	if errors.Is(err, os.ErrNotExist) {
-		err = w.dir.replaceFile(forgettingFile, nil)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
-	if err != nil {
+	gone.readAll = gone.readAll || err == nil
+	// Also if the file exists: the sealer that wrote it may have died before it was durable.
+	if err := w.dir.replaceFile(forgettingFile, nil); err != nil {
 		return err
 	}
 	for n := w.committed.tree.bundles() - 1; n >= 0 && gone.streams > 0; n-- {

@@ -212,6 +212,44 @@ func TestKilledAtEachWrite(t *testing.T) {
 	}
 }
 
+// A sealer dies before its mark of a search is durable. If its successor destroyed salts under that mark,
+// a power loss could keep some of them without it, and no later search would reach the others.
+func TestMarkOfASearchIsDurableBeforeASaltIsDestroyed(t *testing.T) {
+	t.Parallel()
+	a := newAudit(t)
+	a.append(3, 1, "cut-1")
+	a.seal()
+	a.change("cut-1", firn.Truncate{Before: 3})
+	isMarked := func(fs vfs.FS) bool {
+		_, err := fs.Stat(a.dir.file(forgettingFile))
+		return err == nil
+	}
+	saltsIn := func(fs vfs.FS) string {
+		all, err := Directory{FS: fs, Path: a.dir.Path}.readFile(saltsFile)
+		a.ok(nil, err)
+		return string(all)
+	}
+	start := a.dir.FS.(*vfs.MemFS)
+	var fs *vfs.MemFS
+	for at := 0; fs == nil || !isMarked(fs); at++ {
+		fs = start.CrashClone(vfs.CrashCloneCfg{})
+		if !a.sealUntil(fs, at, map[string]bool{}) {
+			t.Fatal("the sealer has never marked its search")
+		}
+	}
+	if isMarked(fs.CrashClone(vfs.CrashCloneCfg{})) {
+		t.Fatal("the mark is durable at once")
+	}
+	for at := 0; saltsIn(fs) == saltsIn(start); at++ {
+		if !a.sealUntil(fs, at, map[string]bool{}) {
+			t.Fatal("the successor was not killed in its search")
+		}
+	}
+	if !isMarked(fs.CrashClone(vfs.CrashCloneCfg{})) {
+		t.Error("salts are destroyed, and the mark is not durable")
+	}
+}
+
 // sealUntil seals, and lets no write from the given one on happen. It collects every checkpoint that was
 // in any file, and reports whether the sealer was killed.
 func (a *audit) sealUntil(fs vfs.FS, write int, signed map[string]bool) (killed bool) {
