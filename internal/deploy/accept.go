@@ -3,6 +3,7 @@ package deploy
 import (
 	"crypto/sha256"
 	"fmt"
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -72,6 +73,22 @@ func (p *Plan) names() (all []string) {
 		all = append(all, dryrun.NoteName(note))
 	}
 	return all
+}
+
+// Named yields the name and the text of each harmful finding and each likely mistake.
+func (p *Plan) Named() iter.Seq2[string, string] {
+	return func(yield func(name, text string) bool) {
+		for i := range p.Findings {
+			if f := &p.Findings[i]; f.Harmful && !yield(f.AcceptName(), f.String()) {
+				return
+			}
+		}
+		for _, note := range p.Warnings {
+			if !yield(dryrun.NoteName(note), note) {
+				return
+			}
+		}
+	}
 }
 
 // Acceptance is what a pipeline has accepted in advance.

@@ -70,6 +70,9 @@ func (i *Item) Place() string { return i.document.Place(i.document.Root) }
 func (i *Item) absent() bool { return i.Text == nil }
 
 func (i *Item) definition() firn.Definition {
+	if i.stored != nil {
+		return *i.stored
+	}
 	return firn.Definition{Class: classes[i.Kind], Name: i.Name, Source: i.source}
 }
 

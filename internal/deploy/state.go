@@ -80,18 +80,22 @@ func readItems(ctx context.Context, store Store, kind Kind) (all []*Item, _ erro
 	}
 	defined, err := store.Definitions(ctx, classes[kind], firn.Point{})
 	for i := 0; i < len(defined) && err == nil; i++ {
-		d := &defined[i]
-		item := &Item{Kind: kind, Name: d.Name, Text: PlainText(d.Source), source: d.Source, stored: d}
-		switch kind {
-		case Schema:
-			item.Text, item.target = storedSchema(d.Source)
-		case Role:
-			item.rules, err = firn.ParseRules(d.Source)
-			item.Text = roleText(d.Name, item.rules)
+		item := itemOf(kind, &defined[i])
+		if kind == Role {
+			item.rules, err = firn.ParseRules(item.source)
+			item.Text = roleText(item.Name, item.rules)
 		}
 		all = append(all, item)
 	}
 	return all, err
+}
+
+func itemOf(kind Kind, d *firn.Definition) *Item {
+	item := &Item{Kind: kind, Name: d.Name, Text: PlainText(d.Source), source: d.Source, stored: d}
+	if kind == Schema {
+		item.Text, item.target = storedSchema(d.Source)
+	}
+	return item
 }
 
 func (s *state) may(right firn.Rights, prefix string) bool {

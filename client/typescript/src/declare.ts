@@ -1,7 +1,8 @@
 import {
   AlreadyExistsError,
-  ConflictError,
   FirnError,
+  InvalidError,
+  isKind,
   NotFoundError,
   TimeoutError,
 } from "./errors.js";
@@ -21,6 +22,11 @@ export interface Declared {
   position: Position;
   /** This call made the version. */
   changed: boolean;
+}
+
+export interface DeclareOptions extends CallOptions {
+  /** The names of the harmful findings and likely mistakes that a new source may have. */
+  accept?: readonly string[];
 }
 
 export interface Schema {
@@ -54,7 +60,7 @@ export interface Group<N extends string = string> {
 }
 
 type Kind = "view" | "fold" | "upcaster" | "schema";
-type Definition = Omit<Declared, "changed"> & { source: string };
+type Definition = Omit<Declared, "changed"> & { source: string; group?: Wire };
 
 type History = { definitions: Definition[]; managed?: boolean };
 
@@ -68,57 +74,53 @@ function historyOf(transport: Transport, path: string, options: CallOptions): Pr
   });
 }
 
-function warnManaged(transport: Transport, kind: string, name: string) {
-  const message = `the ${kind} ${name} is not declared, because firn apply manages it; change its file instead`;
-  transport.warn({ kind: "managed_definition", message });
+function managedError(kind: string, name: string) {
+  return new AlreadyExistsError(
+    `firn apply manages the ${kind} ${name}, and no version of it is like this one; change its file instead, and remove this declaration`,
+  );
 }
 
-/** `exists` is false if firn apply has deleted the definition. */
+/** `awaited` is the first version of a view that will do. There is none if it is deleted. */
 export async function declare(
   transport: Transport,
   kind: Kind,
   name: string,
   given: Source,
-  options: CallOptions,
-): Promise<{ declared: Declared; exists: boolean }> {
+  { accept, ...options }: DeclareOptions,
+): Promise<{ declared: Declared; awaited?: Definition | undefined }> {
   const path = `definitions/${kind}s/${segment(name)}`;
   const source = typeof given === "string" ? given : stringifyJson({ [kind]: name, ...given });
-  const result = (stored: Definition, changed: boolean) => ({
-    declared: { name, version: stored.version, position: stored.position, changed },
-    exists: stored.source !== "",
+  const result = ({ version, position }: Definition, changed: boolean, awaited?: Definition) => ({
+    declared: { name, version, position, changed },
+    awaited,
   });
   for (let tries = 1; ; tries++) {
-    const stored = await transport.send<Definition>({ path }, options).catch((error) => {
-      if (!(error instanceof NotFoundError)) throw error;
-    });
-    if (stored?.source === source) return result(stored, false);
     const { definitions, managed } = await historyOf(transport, path, options);
     const latest = definitions.at(-1);
-    if (latest?.source === source) return result(latest, false); // another process was faster
-    if (latest && managed) {
-      warnManaged(transport, kind, name);
-      return result(latest, false);
-    }
+    // A version that repeats the text of the one before it is no reason to wait.
+    const same = definitions
+      .filter((d, i) => d.source === source && definitions[i - 1]?.source !== source)
+      .at(-1);
+    if (latest && same && source) return result(latest, false, latest.source ? same : undefined);
+    if (managed) throw managedError(kind, name);
     try {
       // The expectation keeps processes that start together from making a version each.
-      const body = { source, expect: latest?.source ? latest.version : "none" };
-      const made = await transport.change<Definition>({ method: "PUT", path, body }, options);
-      const old = definitions.filter((d) => d.source === source).at(-1);
-      if (old) {
-        const message = `the ${kind} ${name} was reverted to the source of version ${old.version}, which was superseded; an old instance may have undone a deployment; use firn apply to prevent this`;
-        transport.warn({ kind: "superseded_definition", message });
-      }
-      return result(made, true);
+      const body = { source, expect: latest?.source ? latest.version : "none", accept };
+      const call = { method: "PUT", path, body, long: true };
+      const made = await transport.change<Definition>(call, options);
+      return result(made, true, made);
     } catch (error) {
-      const raced = error instanceof ConflictError || error instanceof AlreadyExistsError;
-      if (!raced || tries === triesMax) throw error;
+      const raced = isKind(error, "conflict", "already-exists", "not-found");
+      if (accept && error instanceof InvalidError && !error.unaccepted) {
+        accept = undefined; // a node of 0.6 has no plan, and refuses the field
+      } else if (!raced || tries >= triesMax) throw error;
       await backOff(tries, options.signal);
     }
   }
 }
 
 /** Returns once every node that answers serves this version of the view, or a later one. */
-export async function awaitView(transport: Transport, view: Declared, options: CallOptions) {
+export async function awaitView(transport: Transport, view: Definition, options: CallOptions) {
   const { signal, timeout = Number.POSITIVE_INFINITY } = options;
   const deadline = performance.now() + timeout;
   type Views = { views: { name: string; version: number; trouble?: string }[] };
@@ -160,30 +162,33 @@ export async function declareGroup(
   });
   const settings = snakeCase(rest);
   for (const key of durations) settings[key] = formatDuration(settings[key] as Duration);
+  const otherSelectionOf = (stored: Wire) =>
+    Object.entries(selection).find(([key, value]) => canonical(value) !== canonical(stored[key]));
+  const fits = (stored: Wire) =>
+    !otherSelectionOf(stored) &&
+    Object.entries(settings).every(([key, value]) => {
+      if (value === undefined) return true;
+      if (durations.includes(key)) return millis(value) === millis(stored[key]);
+      if (Array.isArray(value)) return canonical(value) === canonical(stored[key]);
+      return value === (stored[key] ?? false);
+    });
   const { definitions, managed } = await historyOf(transport, path, options);
-  if (managed && !definitions.at(-1)?.source) return warnManaged(transport, "group", name);
-  if (!managed) {
-    try {
-      const body = { name, ...selection, ...settings, from: formatPoint(from, "lower") };
-      await transport.change({ path: "groups", body, points: [from] }, options);
-      return;
-    } catch (error) {
-      if (!(error instanceof AlreadyExistsError)) throw error;
-    }
+  if (managed) {
+    const had = definitions.flatMap((version) => version.group ?? []); // a node of 0.6 shows none
+    if (had.length > 0 && !had.some(fits)) throw managedError("group", name);
+    return;
+  }
+  try {
+    const body = { name, ...selection, ...settings, from: formatPoint(from, "lower") };
+    await transport.change({ path: "groups", body, points: [from] }, options);
+    return;
+  } catch (error) {
+    if (!(error instanceof AlreadyExistsError)) throw error;
   }
 
   const stored = (await transport.send<{ group: Wire }>({ path }, options)).group;
-  const otherSelection = Object.entries(selection).find(
-    ([key, value]) => canonical(value) !== canonical(stored[key]),
-  );
-  const differs = ([key, value]: [string, unknown]) => {
-    if (value === undefined) return false;
-    if (durations.includes(key)) return millis(value) !== millis(stored[key]);
-    if (Array.isArray(value)) return canonical(value) !== canonical(stored[key]);
-    return value !== (stored[key] ?? false);
-  };
-  if (!otherSelection && !Object.entries(settings).some(differs)) return;
-  if (managed) return warnManaged(transport, "group", name);
+  if (fits(stored)) return;
+  const otherSelection = otherSelectionOf(stored);
   if (otherSelection) {
     const [key, value] = otherSelection;
     throw new AlreadyExistsError(

@@ -47,6 +47,7 @@ export interface ErrorDetails {
   positions?: Position[];
   ids?: string[];
   erasure?: Erasure;
+  unaccepted?: { name: string; text: string }[];
   cause?: unknown;
 }
 
@@ -66,6 +67,8 @@ export class FirnError extends Error {
   readonly ids: string[];
   /** The record of an erasure that has failed, or the plan of one that was refused. */
   declare erasure?: Erasure;
+  /** The harmful findings and likely mistakes for which a definition was refused. */
+  declare unaccepted?: ErrorDetails["unaccepted"];
 
   constructor(message: string, details: ErrorDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -78,6 +81,7 @@ export class FirnError extends Error {
     this.positions = details.positions ?? [];
     this.ids = details.ids ?? [];
     if (details.erasure) this.erasure = details.erasure;
+    if (details.unaccepted) this.unaccepted = details.unaccepted;
   }
 }
 

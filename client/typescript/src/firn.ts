@@ -4,6 +4,7 @@ import { type Decided, type DecideOptions, type Decision, decide } from "./decid
 import {
   awaitView,
   type Declared,
+  type DeclareOptions,
   declare,
   declareGroup,
   type Group,
@@ -338,19 +339,19 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
     return declareGroup(this.#transport, name, own("a group", group), own("declareGroup", options));
   }
 
-  /** With `wait`, it returns when all reachable nodes answer from this version. */
+  /** With `wait`, it returns when all reachable nodes answer from this source or a later one. */
   async declareView(
     name: string,
     source: Source,
-    given: CallOptions & { wait?: boolean } = {},
+    given: DeclareOptions & { wait?: boolean } = {},
   ): Promise<Declared> {
     const options = own("declareView", given);
-    const { declared, exists } = await declare(this.#transport, "view", name, source, options);
-    if (options.wait && exists) await awaitView(this.#transport, declared, options);
+    const { declared, awaited } = await declare(this.#transport, "view", name, source, options);
+    if (options.wait && awaited) await awaitView(this.#transport, awaited, options);
     return declared;
   }
 
-  async declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
+  async declareFold(name: string, source: Source, options: DeclareOptions = {}): Promise<Declared> {
     const call = own("declareFold", options);
     return (await declare(this.#transport, "fold", name, source, call)).declared;
   }
@@ -358,14 +359,14 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   async declareUpcaster(
     name: string,
     source: Source,
-    options: CallOptions = {},
+    options: DeclareOptions = {},
   ): Promise<Declared> {
     const call = own("declareUpcaster", options);
     return (await declare(this.#transport, "upcaster", name, source, call)).declared;
   }
 
   /** Declares a JSON Schema, under the name that the command line would give it. */
-  async declareSchema(schema: Schema, options: CallOptions = {}): Promise<Declared> {
+  async declareSchema(schema: Schema, options: DeclareOptions = {}): Promise<Declared> {
     const { category, type, version } = own("a schema", schema);
     const name = [category, type, version].filter(Boolean).join(".");
     const call = own("declareSchema", options);

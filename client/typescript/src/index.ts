@@ -1,6 +1,6 @@
 export { type Cause, causedBy, correlated } from "./cause.js";
 export type { Decided, DecideOptions, Decision } from "./decide.js";
-export type { Declared, Group, Schema, Source } from "./declare.js";
+export type { Declared, DeclareOptions, Group, Schema, Source } from "./declare.js";
 export type {
   EraseOptions,
   EraseTarget,

@@ -35,6 +35,7 @@ const consistency = { ...call, waitFor: point, local: flag };
 const asOf = { ...consistency, at: point };
 const expecting = { ...call, expect: any };
 const appending = { ...call, commandId: any, causedBy: cause };
+const declaring = { ...call, accept: texts };
 const scope = { stream: text, category: text, prefix: text };
 const filters = { types: texts, typePrefixes: texts, query };
 const selection = { ...scope, ...filters, tags: texts, raw: flag, system: flag };
@@ -111,10 +112,10 @@ export const optionsOf = {
     ...{ ordered: flag, onPark: text, maxAttempts: number, inFlightMax: number, erasures: flag },
     ...{ lease: any, retryMin: any, retryMax: any, bypassTypes: texts },
   } satisfies Known<Group>,
-  declareView: { ...call, wait: flag },
-  declareFold: call,
-  declareUpcaster: call,
-  declareSchema: call,
+  declareView: { ...declaring, wait: flag },
+  declareFold: declaring,
+  declareUpcaster: declaring,
+  declareSchema: declaring,
   "a schema": { type: text, version: number, category: text, schema: any } satisfies Known<Schema>,
 };
 

@@ -86,6 +86,7 @@ const patienceDefaultMs = 2000;
 const patienceMaxMs = 60_000;
 const longWorkMs = 30_000; // a node that has held a long call for this time was working on it
 const timeoutMaxMs = 300_000; // of the API
+const timerMaxMs = 2 ** 31 - 1;
 const graceMs = 500; // for the node's own answer that its time is over
 const queryRoutes = new Set(["events", "follow", "streams"]); // they take parameters in a body too
 const urlLong = 4000; // proxies often refuse 8 KiB, with the headers
@@ -406,11 +407,14 @@ export class Transport {
     const headers = this.#headers(token?.text ?? this.#fixedToken, store);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
+    // A plan that is cut off starts again, so neither a proxy nor this client may end it.
+    const plans = method === "PUT" && call.long;
+    if (plans) headers["Firn-Progress"] = "45s";
     if (checkpoints) headers[checkpointHeader] = checkpoints;
     const request = { address, target: `/v1/${path}?${query}`, method, headers, body, streaming };
 
     const http = this.#http;
-    const ms = timeoutMs + (waitMs ?? 0) + graceMs;
+    const ms = Math.min(timeoutMs + (waitMs ?? 0) + graceMs, plans ? timerMaxMs : Infinity);
     let reply: Reply;
     if (path === "append" && this.#mayShare(headers)) {
       const exchange = this.#appends.start({ request, clusterId, timeoutMs, turn });

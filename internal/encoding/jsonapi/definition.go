@@ -8,6 +8,7 @@ import (
 type Definition struct {
 	firn.Definition
 	Affected *Affected `json:"affected,omitzero"`
+	Group    *Group    `json:"group,omitzero"` // In a list of a group's versions: its settings
 }
 
 // DefinitionOf leaves out the class, which is in the path of the request.
@@ -57,8 +58,40 @@ type DefineRequest struct {
 	// The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`
 	Source string      `json:"source"`
 	Expect Expectation `json:"expect,omitzero"`
-	firn.DefineOptions
+	// The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its
+	// setting, and a new definition gets `decimal`
+	Numbers firn.Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
+	Force   bool         `json:"force,omitzero"`  // Change the arithmetic even if snapshots that cannot be recomputed depend on it
+	Accept  []string     `json:"accept,omitzero"` // The names of the harmful findings and likely mistakes to accept
+	// The `fingerprint` of a reviewed plan. It accepts what that plan shows, unless the source or a definition has changed since
+	Plan string `json:"plan,omitzero"`
 }
+
+// Unaccepted is a harmful finding or a likely mistake.
+type Unaccepted struct {
+	Name string `json:"name"` // For `accept`
+	Text string `json:"text"`
+}
+
+// UnacceptedError is the refusal of a change for what its plan has found.
+type UnacceptedError struct {
+	Err        error
+	Unaccepted []Unaccepted
+}
+
+func (e *UnacceptedError) Error() string { return e.Err.Error() }
+func (e *UnacceptedError) Unwrap() error { return e.Err }
+
+// WithUnaccepted adds to the error of a problem what [Problem.Err] has no field for.
+func (p *Problem) WithUnaccepted(err error) error {
+	if p.Unaccepted == nil {
+		return err
+	}
+	return &UnacceptedError{err, p.Unaccepted}
+}
+
+// ProgressHeader has an interval in a request, and the progress in each interim response.
+const ProgressHeader = "Firn-Progress"
 
 // CheckRequest asks for the dry run of a fold or an upcaster.
 type CheckRequest struct {
@@ -79,8 +112,8 @@ type TypesCheck struct {
 
 // PlanRequest is the body of POST /v1/checks/plan.
 type PlanRequest struct {
-	Source string `json:"source"`       // One or more documents, as in a file for firn apply
-	All    bool   `json:"all,omitzero"` // Compute the effects on every stored event, not on a sample
+	Source string `json:"source"`          // One or more documents, as in a file for firn apply
+	Sample bool   `json:"sample,omitzero"` // Compute the effects on a sample, not on every stored event
 }
 
 // CheckFailure is an event at which a dry run failed.

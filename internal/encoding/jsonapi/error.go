@@ -94,6 +94,8 @@ type Problem struct {
 	Constraint *firn.ConstraintError `json:"constraint,omitempty"`
 	// The record of an erasure that has failed, or the plan of one that was refused
 	Erasure *Erasure `json:"erasure,omitempty"`
+	// The harmful findings and likely mistakes for which a change of a definition was refused
+	Unaccepted []Unaccepted `json:"unaccepted,omitempty"`
 	// The node's history id, if it refuses the credentials of a request that names its cluster
 	History string `json:"history,omitempty"`
 }

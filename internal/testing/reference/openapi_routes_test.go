@@ -130,8 +130,10 @@ func (a *api) parameters(r route, items []string) *yaml.Node {
 		names = append(names, match[1])
 	}
 	names = append(names, r.query...)
-	if slices.ContainsFunc(items, func(item string) bool { return oneLine(item) == "Idempotency-Key" }) {
-		names = append(names, "Idempotency-Key")
+	for _, header := range []string{"Firn-Progress", "Idempotency-Key"} {
+		if slices.ContainsFunc(items, func(item string) bool { return oneLine(item) == header }) {
+			names = append(names, header)
+		}
 	}
 	names = append(names, "timeout")
 

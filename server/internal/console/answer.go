@@ -43,7 +43,10 @@ func (p page) send(v *visit) {
 	p.Viewer, p.Local = v.viewer, v.leaderless
 	var b bytes.Buffer
 	t := v.templates()
-	err := t.ExecuteTemplate(&b, "top", p)
+	var err error
+	if !v.began {
+		err = t.ExecuteTemplate(&b, "top", p)
+	}
 	if err == nil {
 		err = t.ExecuteTemplate(&b, p.template+".html", p.data)
 	}
@@ -54,7 +57,7 @@ func (p page) send(v *visit) {
 		http.Error(v.w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	v.write(cmp.Or(p.status, http.StatusOK), "text/html; charset=utf-8", nameActorInForms(b.Bytes(), cmp.Or(p.actor, v.viewer.Name)))
+	v.write(cmp.Or(p.status, http.StatusOK), htmlText, nameActorInForms(b.Bytes(), cmp.Or(p.actor, v.viewer.Name)))
 }
 
 // redirect is a relative address. http.Redirect would make it absolute, and
@@ -62,6 +65,10 @@ func (p page) send(v *visit) {
 type redirect string
 
 func (to redirect) send(v *visit) {
+	if v.began {
+		page{template: "moved", data: string(to)}.send(v)
+		return
+	}
 	v.w.Header().Set("Location", string(to))
 	v.write(http.StatusSeeOther, plainText, nil)
 }
@@ -72,7 +79,7 @@ type file []byte
 
 func (f file) send(v *visit) { v.write(http.StatusOK, plainText, f) }
 
-const plainText = "text/plain; charset=utf-8"
+const plainText, htmlText = "text/plain; charset=utf-8", "text/html; charset=utf-8"
 
 const (
 	workTimeout  = 5 * time.Minute // of a dry run, the longest that the API allows
@@ -81,8 +88,11 @@ const (
 
 func (v *visit) write(status int, contentType string, body []byte) {
 	v.allow(writeTimeout)
-	v.w.Header().Set("Content-Type", contentType)
-	v.w.WriteHeader(status)
+	if !v.began {
+		v.w.Header().Set("Content-Type", contentType)
+		v.w.WriteHeader(status)
+		v.began = true
+	}
 	v.w.Write(body) // fails only if the browser has gone
 }
 

@@ -90,8 +90,9 @@ func submitEditor(v *visit) (answer, error) {
 		return nil, err
 	}
 	e.Source, e.Expect = strings.ReplaceAll(v.param("source"), "\r\n", "\n"), v.param("expect")
+	v.plans = true
 	switch v.param("do") {
-	case "save", "save-all", "confirm":
+	case "save", "confirm":
 		next, err := e.reviewAndSave(v)
 		if err == nil {
 			return next, nil

@@ -12,21 +12,26 @@ import (
 // plan is what firn apply would do with the editor's text.
 type plan struct {
 	deploy.Report
-	CheckAll string // the form's action for "Check every event"
+	Asks bool // each harmful finding and likely mistake has a checkbox
 }
 
-// plan asks for a sample, or after "Check every event" for all of them.
-func (e *editor) plan(v *visit, checkAll string) (*plan, error) {
-	request := jsonapi.PlanRequest{Source: e.Source, All: v.param("do") == checkAll}
+func (e *editor) plan(v *visit) (*plan, error) {
+	request := jsonapi.PlanRequest{Source: e.Source}
 	if fields, isObject := strings.CutPrefix(strings.TrimSpace(e.Source), "{"); e.Kind == "schemas" && e.Name != "" && isObject {
 		name, _ := json.Marshal(e.Name) // a string always can be
 		request.Source = `{"name":` + string(name) + "," + fields
 	}
-	report, err := post[deploy.Report](v, link("/v1/checks/plan", params{"timeout": workTimeout}), request)
+	report, err := post[deploy.Report](v, "/v1/checks/plan", request)
 	if err != nil {
 		return nil, err
 	}
-	return &plan{report, checkAll}, nil
+	return &plan{Report: report}, nil
+}
+
+// Basis is the part of the fingerprint that identifies the text and the definitions, and accepts nothing.
+func (p *plan) Basis() string {
+	basis, _, _ := strings.Cut(p.Fingerprint, "-")
+	return basis
 }
 
 // withoutRepeats returns the notes of a check that the page shows above the plan, and removes them

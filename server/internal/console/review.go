@@ -1,9 +1,7 @@
 package console
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
+	"errors"
 	"net/http"
 	"slices"
 
@@ -21,9 +19,8 @@ type review struct {
 	versions []jsonapi.Definition // of that name, the newest first
 
 	Plan        *plan
-	PlanProblem error  // why there is no plan
-	Basis       string // see readBasis
-	Stale       bool   // the viewer has confirmed a plan with another basis
+	PlanProblem error // why there is no plan
+	Stale       bool  // the viewer has confirmed another plan, or has not accepted all of this one
 }
 
 // reviewAndSave saves the text if the viewer has confirmed its plan, and otherwise shows the plan.
@@ -41,14 +38,9 @@ func (e *editor) reviewAndSave(v *visit) (_ answer, err error) {
 	if r.hasNewerVersion() {
 		return r.showNewerVersion()
 	}
-	if err := r.readBasis(v); err != nil {
-		return nil, err
-	}
-	confirmed := v.param("do") == "confirm"
-	if confirmed && v.param("basis") == r.Basis {
+	if v.param("do") == "confirm" {
 		return r.save(v)
 	}
-	r.Stale = confirmed
 	return r.ask(v)
 }
 
@@ -71,25 +63,13 @@ func (r *review) showNewerVersion() (answer, error) {
 	return nil, firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s is at version %d, which you have not seen; compare it with your text, then save again", e.Noun(), r.Name, latest.Version)
 }
 
-// readBasis hashes the text and the versions of all definitions, since any of them can change a plan.
-func (r *review) readBasis(v *visit) error {
-	basis := fmt.Appendf(nil, "%s %q %q", r.Editor.Kind, r.Name, r.Editor.Source)
-	for _, kind := range definitionKinds {
-		inForce, err := v.definitions(kind.Kind)
-		if err != nil {
-			return err
-		}
-		for _, d := range inForce {
-			basis = fmt.Appendf(basis, " %s %q %d", kind.Kind, d.Name, d.Version)
+func (r *review) ask(v *visit) (answer, error) {
+	if r.Plan, r.PlanProblem = r.Editor.plan(v); r.Plan != nil {
+		r.Plan.Asks = true
+		for _, w := range r.Plan.Warnings {
+			r.Plan.Notes = slices.DeleteFunc(r.Plan.Notes, func(note string) bool { return note == w.Text })
 		}
 	}
-	sum := sha256.Sum256(basis)
-	r.Basis = hex.EncodeToString(sum[:])
-	return nil
-}
-
-func (r *review) ask(v *visit) (answer, error) {
-	r.Plan, r.PlanProblem = r.Editor.plan(v, "save-all")
 	if r.mayBeInvalid() {
 		if err := r.Editor.check(v); isAny(err, firn.ErrInvalid, firn.ErrProgram) {
 			return nil, err // the editor marks its lines
@@ -113,10 +93,7 @@ func (r *review) mayBeInvalid() bool {
 }
 
 func (r *review) save(v *visit) (answer, error) {
-	request := map[string]any{"source": r.Editor.Source, "expect": r.expect}
-	if v.param("weaken") != "" {
-		request["weaken"] = true
-	}
+	request := map[string]any{"source": r.Editor.Source, "expect": r.expect, "accept": v.r.Form["accept"], "plan": v.param("basis")}
 	saved, err := send[jsonapi.Definition](v, http.MethodPut, definitionRoute(r.Editor.Kind, r.Name), request)
 	if err == nil {
 		return r.showSaved(&saved), nil
@@ -125,6 +102,10 @@ func (r *review) save(v *visit) (answer, error) {
 		if readErr := r.readVersions(v); readErr == nil && r.hasNewerVersion() {
 			return r.showNewerVersion()
 		}
+	}
+	if _, isOpen := errors.AsType[*jsonapi.UnacceptedError](err); isOpen || isAny(err, firn.ErrConflict) {
+		r.Stale = true
+		return r.ask(v)
 	}
 	return nil, err
 }
@@ -157,8 +138,5 @@ func (r *review) Undo() string {
 	return streamCommand(r.Name, r.Editor.Noun(), "rollback") + " " + shell.Quote(r.Replaced())
 }
 
-// IsRisky reports whether the change is harmful, or may be.
-func (r *review) IsRisky() bool { return r.Plan == nil || r.Plan.Harmful }
-
-// Weakens reports whether the plan shows that a fold loses protections. Only then may saving remove them.
-func (r *review) Weakens() bool { return r.Plan != nil && deploy.Weakens(r.Plan.Findings) }
+// IsRisky reports whether the plan has something to accept.
+func (r *review) IsRisky() bool { return r.Plan.Harmful || len(r.Plan.Warnings) > 0 }

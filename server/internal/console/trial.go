@@ -34,7 +34,7 @@ func (e *editor) try(v *visit) (err error) {
 	if e.Taken, err = e.takenName(v); err != nil {
 		return err
 	}
-	if e.Trial.Plan, err = e.plan(v, "try-all"); err != nil {
+	if e.Trial.Plan, err = e.plan(v); err != nil {
 		return err
 	}
 	if e.Upcaster != nil {

@@ -30,6 +30,8 @@ type visit struct {
 	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
 
 	leaderless bool // get reads locally
+	plans      bool // calls show their progress
+	began      bool // the response has begun
 }
 
 // param returns a parameter of the address or the form.
@@ -116,7 +118,10 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	if v.token != "" {
 		r.Header.Set("Authorization", "Bearer "+v.token)
 	}
-	w := response{header: http.Header{}, status: http.StatusOK}
+	if v.plans {
+		r.Header.Set(jsonapi.ProgressHeader, "1s")
+	}
+	w := response{header: http.Header{}, status: http.StatusOK, progress: v.showProgress}
 	v.api.ServeHTTP(&w, r)
 	if w.status == http.StatusOK {
 		err = jsonapi.Unmarshal(w.Bytes(), &result)
@@ -129,15 +134,23 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	if err = problem.Err(); isAny(err, firn.ErrUnauthenticated) {
 		v.refusal.Store(new(err))
 	}
-	return result, err
+	return result, problem.WithUnaccepted(err)
 }
 
 // response keeps an answer of the API in memory.
 type response struct {
 	bytes.Buffer
-	header http.Header
-	status int
+	header   http.Header
+	status   int
+	progress func(string)
 }
 
-func (r *response) Header() http.Header    { return r.header }
-func (r *response) WriteHeader(status int) { r.status = status }
+func (r *response) Header() http.Header { return r.header }
+
+func (r *response) WriteHeader(status int) {
+	if status == http.StatusProcessing {
+		r.progress(r.header.Get(jsonapi.ProgressHeader))
+		return
+	}
+	r.status = status
+}

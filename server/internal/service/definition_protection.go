@@ -36,18 +36,19 @@ func checkWeakening(e *engine.Engine, next ...firn.Definition) error {
 	if len(lost) == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because this would weaken a fold's protection (%.1000s). If that is intended, run firn apply --yes from the same release as the nodes, or set the weaken option in Go or over HTTP",
+	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because this would weaken a fold's protection (%.1000s). If that is intended, run firn apply --yes from the same release as the nodes, or set the weaken option in Go",
 		strings.Join(lost, "; "))
 }
 
-// expectation returns what the log's item expects. A fold replaces only the version that checkWeakening
-// sees: the log may still hold a change whose caller has timed out, or that of another leader.
+// expectation returns what the log's item expects. A change replaces only the version that its plan or
+// checkWeakening sees: the log may still hold a change whose caller has timed out, or that of another leader.
 func (c *definitionChange) expectation(e *engine.Engine) firn.Expectation {
 	acceptsAnyVersion := c.expect == firn.Any || c.expect == firn.Exists
-	if c.class != firn.FoldDefinition || c.Weaken || !acceptsAnyVersion {
+	isCompared := c.gate != nil || c.class == firn.FoldDefinition && !c.Weaken
+	if !isCompared || !acceptsAnyVersion {
 		return c.expect
 	}
-	current, exists := e.Definition(command.ClassFold, c.name)
+	current, exists := e.Definition(command.Class(c.class), c.name)
 	if !exists && c.expect == firn.Any {
 		return firn.None
 	}

@@ -36,7 +36,8 @@ type definitionChange struct {
 	expect firn.Expectation
 	firn.DefineOptions
 
-	rebuild bool // of a view
+	rebuild bool      // of a view
+	gate    *planGate // nil: it needs no plan
 }
 
 func (c *definitionChange) checkText(text []byte) error {
@@ -108,8 +109,14 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	case firn.UserDefinition, firn.RoleDefinition:
 		text, err = changeAccess(ctx, s, r, item, text, change.Force)
 	default:
-		if item.Body, err = s.definer.nextBody(ctx, r, &change, text); err == nil {
-			err = s.definer.checkTogether(ctx, r.Engine, author, change.Force, *item)
+		if item.Body, err = s.definer.nextBody(ctx, r, &change, text); err != nil {
+			return none, err
+		}
+		if made, _ := sources(r.Engine, change.gate.madeBefore(ctx, r.Engine, item)); len(made) > 0 {
+			return made[0], nil
+		}
+		if err = s.definer.checkTogether(ctx, r.Engine, author, change.Force, *item); err == nil && change.gate != nil {
+			err = change.gate.check(r.Engine, &change, item.Body)
 		}
 		if err == nil && !change.Weaken {
 			err = checkWeakening(r.Engine, firn.Definition{Class: class, Name: name, Source: text})
@@ -123,7 +130,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		result, err = s.proposeSearched(ctx, item)
 	}
 	if change.wasOvertaken(r.Engine, item, err) {
-		return none, firn.Errorf(firn.ErrUnavailable, "the fold %s changed while its new text was being checked; nothing was applied, try again", name)
+		return none, firn.Errorf(firn.ErrUnavailable, "the %s %s changed while its new text was being checked; nothing was applied, try again", class, name)
 	}
 	if err != nil {
 		return none, withID(author.hideStream(err), id)

@@ -16,6 +16,11 @@ import (
 // Define is [Service.Define]. Definitions affect everybody, so it needs the right to define, and for
 // users and roles an admin. The exception is that every user may change its own token.
 func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, text []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
+	return g.define(ctx, definitionChange{id: id, class: class, name: name, expect: expect, DefineOptions: o}, text)
+}
+
+func (g Guard) define(ctx context.Context, asked definitionChange, text []byte) (firn.Definition, error) {
+	class, name := asked.class, asked.name
 	authorize := func() (_ author, allowed []byte, err error) {
 		who, err := g.identify(ctx)
 		if err != nil {
@@ -40,7 +45,7 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 	if _, _, err := authorize(); err != nil { // before it waits for others
 		return firn.Definition{}, err
 	}
-	return g.s.defineAuthorized(ctx, definitionChange{id: id, class: class, name: name, expect: expect, DefineOptions: o}, authorize)
+	return g.s.defineAuthorized(ctx, asked, authorize)
 }
 
 // Definitions is [Service.Definitions]. The caller sees the definitions that

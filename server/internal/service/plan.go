@@ -16,6 +16,12 @@ func Parsers() deploy.Parsers {
 	}}
 }
 
+// GroupOf returns the settings in a version of a group.
+func GroupOf(d *firn.Definition) (firn.Group, error) {
+	g, _, err := group.Decode(d.Name, d.Source)
+	return g, err
+}
+
 // Plan returns what firn apply would do with a file, for a caller that could make that plan itself.
 func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*deploy.Plan, error) {
 	_, err := g.authorize(ctx, func(who principal) error {

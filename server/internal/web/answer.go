@@ -21,6 +21,8 @@ type answer struct {
 	meter  *usage.Meter // nil until the caller is known
 
 	problems bool // errors are problem documents
+
+	stopProgress func() // see beginProgress
 }
 
 func (a *answer) WriteHeader(status int) {

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptrace"
+	"net/textproto"
 	"sync/atomic"
 	"time"
 
@@ -66,6 +67,10 @@ func (d *Door) pass(ctx context.Context, a *answer, c *rest.Call, leader string)
 	defer time.AfterFunc(leaderPause, func() { d.cancelIfDeposed(asking, leader, cancel) }).Stop()
 	var sent atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent.Store(true) }}
+	trace.Got1xxResponse = func(_ int, h textproto.MIMEHeader) error {
+		c.SetProgress(h.Get(jsonapi.ProgressHeader))
+		return nil
+	}
 	out, err := passedRequest(httptrace.WithClientTrace(asking, trace), c, leader)
 	if err != nil {
 		return err
@@ -93,6 +98,7 @@ func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
 	}
 	defer in.Body.Close()
 	if in.StatusCode == http.StatusOK {
+		a.endProgress()
 		maps.Copy(a.Header(), in.Header) // with Content-Length, so the client notices if the rest is missing
 		a.WriteHeader(in.StatusCode)
 		to := io.Writer(a)
@@ -106,7 +112,7 @@ func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
 	if err := json.NewDecoder(in.Body).Decode(&p); err != nil {
 		return false, err
 	}
-	return true, &refusal{p.Err(), in.StatusCode}
+	return true, p.WithUnaccepted(&refusal{p.Err(), in.StatusCode})
 }
 
 // flushing sends each write to the client at once.
@@ -130,7 +136,7 @@ func passedRequest(ctx context.Context, c *rest.Call, node string) (*http.Reques
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range []string{"Authorization", "Content-Type", "Idempotency-Key"} {
+	for _, name := range []string{"Authorization", "Content-Type", "Idempotency-Key", jsonapi.ProgressHeader} {
 		out.Header[name] = r.Header[name]
 	}
 	from, err := json.Marshal(passed{connectionOf(r), c.Seed})

@@ -434,6 +434,11 @@ components:
       in: query
       description: How long to wait if there is nothing yet, from `0s` to `5m`. The default is `20s`.
       schema: {type: string}
+    Firn-Progress:
+      name: Firn-Progress
+      in: header
+      description: An interval, such as `30s`. Until it answers, the node sends the interim response 102 at that interval, with its progress in the same header. This keeps a proxy from closing an idle connection.
+      schema: {type: string}
     Idempotency-Key:
       name: Idempotency-Key
       in: header

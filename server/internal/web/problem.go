@@ -40,6 +40,9 @@ func problem(err error, status int) []byte {
 	if refusal, ok := errors.AsType[*refusalWithHistory](err); ok {
 		p.History = refusal.history
 	}
+	if refusal, ok := errors.AsType[*jsonapi.UnacceptedError](err); ok {
+		p.Unaccepted = refusal.Unaccepted
+	}
 	text, _ := json.Marshal(p) // strings and numbers
 	return text
 }

@@ -68,6 +68,10 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	ctx, _, end := limited(r.Context(), stopping, limit)
 	defer end()
 	a.patient(limit + d.o.StallTimeout)
+	if err := a.beginProgress(c); err != nil {
+		return err
+	}
+	defer a.endProgress()
 	switch from := passedOf(r); {
 	case from != nil: // never passed on again
 		c.Seed = from.Seed
@@ -154,6 +158,7 @@ func (d *Door) send(a *answer, c *rest.Call) error {
 			return err
 		}
 	}
+	a.endProgress()
 	h := a.Header()
 	h.Set("Content-Type", firn.JSON)
 	h.Set("Content-Length", strconv.Itoa(c.Out.Len()))

@@ -1,7 +1,9 @@
-"""Declarations, which a program may repeat at each start. They leave alone what `firn apply` has set."""
+"""Declarations, which a program may repeat at each start. They never undo a later deployment."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import timedelta
+from itertools import groupby
+from operator import itemgetter
 from time import monotonic
 from typing import Any, Literal, NamedTuple
 from uuid import uuid4
@@ -13,42 +15,48 @@ from ._events import Query
 from ._json import Json, dumps, format_duration, parse_duration, present
 from ._points import Point, format_point
 from ._session import Call, Session, segment
-from ._warnings import FirnWarning, warn
 
 Source = str | Mapping[str, Any]
 """A definition as YAML or JSON, or as a mapping."""
+
+Names = str | Iterable[str]
 
 _SELECTION = ("stream", "category", "query", "types", "type_prefixes", "stream_prefixes")
 
 
 class _Declared(NamedTuple):
     version: int
-    exists: bool = True
+    awaited: int  # the first version of a view that will do; 0 if it is deleted
 
 
-def declare_fold(session: Session, name: str, source: Source) -> Operation[int]:
-    """Returns the fold's version, which is new only if the source has changed."""
-    return (yield from _declare(session, "fold", name, source)).version
+def declare_fold(session: Session, name: str, source: Source, *, accept: Names = ()) -> Operation[int]:
+    """Returns the fold's latest version. A source that any version has had changes nothing.
+
+    A new one raises InvalidError unless `accept` names each harmful finding and likely mistake of its plan.
+    """
+    return (yield from _declare(session, "fold", name, source, accept)).version
 
 
-def declare_upcaster(session: Session, name: str, source: Source) -> Operation[int]:
-    """Returns the upcaster's version, which is new only if the source has changed."""
-    return (yield from _declare(session, "upcaster", name, source)).version
+def declare_upcaster(session: Session, name: str, source: Source, *, accept: Names = ()) -> Operation[int]:
+    """Like declare_fold."""
+    return (yield from _declare(session, "upcaster", name, source, accept)).version
 
 
-def declare_schema(session: Session, name: str, source: Source) -> Operation[int]:
+def declare_schema(session: Session, name: str, source: Source, *, accept: Names = ()) -> Operation[int]:
     """Like declare_fold. The source is JSON with type, version, schema and optionally category."""
-    return (yield from _declare(session, "schema", name, source)).version
+    return (yield from _declare(session, "schema", name, source, accept)).version
 
 
-def declare_view(session: Session, name: str, source: Source, *, wait: float = 60) -> Operation[int]:
-    """Like declare_fold, and waits up to `wait` seconds until this version answers; 0 does not wait."""
-    version, exists = yield from _declare(session, "view", name, source)
+def declare_view(
+    session: Session, name: str, source: Source, *, accept: Names = (), wait: float = 60
+) -> Operation[int]:
+    """Like declare_fold, and waits up to `wait` seconds until this source or a later one answers."""
+    version, awaited = yield from _declare(session, "view", name, source, accept)
     end = monotonic() + wait
-    while wait and exists:
+    while wait and awaited:
         views = (yield from session.get("views"))["views"]
         view: Json = next((view for view in views if view["name"] == name), {})
-        if view.get("version", 0) >= version:
+        if view.get("version", 0) >= awaited:
             break
         if monotonic() > end:
             progress = view.get("trouble") or view.get("building")
@@ -57,39 +65,36 @@ def declare_view(session: Session, name: str, source: Source, *, wait: float = 6
     return version
 
 
-def _declare(session: Session, kind: str, name: str, source: Source) -> Operation[_Declared]:
+def _declare(session: Session, kind: str, name: str, source: Source, accept: Names) -> Operation[_Declared]:
     path = f"definitions/{kind}s/{segment(name)}"
     text = source if isinstance(source, str) else dumps(source)
+    if not text:
+        raise ValueError(f"the source of the {kind} {name} is empty; pass YAML or JSON")
+    names = [accept] if isinstance(accept, str) else list(accept)
     refused: tuple[int | str, errors.FirnError] | None = None
     while True:
-        try:
-            current = yield from session.get(path)
-            if current["source"] == text:
-                return _Declared(int(current["version"]))
-        except errors.NotFoundError, errors.DeletedError:
-            pass
         history = yield from _history(session, path)
-        *earlier, latest = history.get("definitions") or [{"source": ""}]
-        if latest["source"] == text:  # another process was faster
-            return _Declared(int(latest["version"]))
-        if _is_left_alone(history, kind, name):
-            return _Declared(int(latest["version"]), bool(latest["source"]))
+        versions = history.get("definitions", [])
+        latest = versions[-1] if versions else {"source": ""}
+        # A version that repeats the text of the one before it is no reason to wait.
+        if same := [next(run) for had, run in groupby(versions, itemgetter("source")) if had == text]:
+            return _Declared(int(latest["version"]), same[-1]["version"] if latest["source"] else 0)
+        if history.get("managed"):
+            raise _managed(kind, name)
         expect = latest["version"] if latest["source"] else "none"
         if refused and refused[0] == expect:  # not because another process was faster
             raise refused[1]
-        put = Call("PUT", path, body={"source": text, "expect": expect}, key=str(uuid4()), changes=True)
+        body = present(source=text, expect=expect, accept=names or None)
+        put = Call("PUT", path, body=body, key=str(uuid4()), changes=True, long=True)
         try:
             version = int((yield from session.call(put))["version"])
-        except (errors.ConflictError, errors.AlreadyExistsError) as error:
+            return _Declared(version, version)
+        except (errors.ConflictError, errors.AlreadyExistsError, errors.NotFoundError) as error:
             refused = expect, error
-            continue
-        if old := [d["version"] for d in earlier if d["source"] == text]:
-            message = (
-                f"the {kind} {name} was reverted to the source of version {old[-1]}, which was superseded;"
-                " an old instance may have undone a deployment; use firn apply to prevent this"
-            )
-            warn(FirnWarning(message, "superseded_definition"))
-        return _Declared(version)
+        except errors.InvalidError as error:
+            if error.unaccepted or not names:
+                raise
+            names = []  # a node of 0.6 has no plan, and refuses the field
 
 
 def _history(session: Session, path: str) -> Operation[Json]:
@@ -100,12 +105,11 @@ def _history(session: Session, path: str) -> Operation[Json]:
     return history
 
 
-def _is_left_alone(history: Json, kind: str, name: str) -> bool:
-    """Warns if firn apply has set or deleted the name."""
-    if managed := bool(history.get("managed")):
-        message = f"the {kind} {name} is not declared, because firn apply manages it; change its file instead"
-        warn(FirnWarning(message, "managed_definition"))
-    return managed
+def _managed(kind: str, name: str) -> errors.FirnError:
+    return errors.AlreadyExistsError(
+        f"firn apply manages the {kind} {name}, and no version of it is like this one;"
+        " change its file instead, and remove this declaration"
+    )
 
 
 def _comparable(selection: Json) -> Json:
@@ -143,11 +147,27 @@ def declare_group(
     settings: Json = plain | {key: format_duration(value) for key, value in durations.items()}
     if bypass_types is not None:
         settings["bypass_types"] = type_names(bypass_types)
+
+    def followed(group: Json) -> Json:
+        return {key: group[key] for key in _SELECTION if group.get(key)}
+
+    def fits(group: Json) -> bool:
+        return (
+            _comparable(followed(group)) == _comparable(follows)
+            and all(group.get(key, False) == value for key, value in plain.items())
+            and all(parse_duration(group[key]) == value for key, value in durations.items())
+            and (bypass_types is None or set(group.get("bypass_types", ())) == set(settings["bypass_types"]))
+        )
+
+    history = yield from _history(session, path)
+    if history.get("managed"):
+        had = [version["group"] for version in history["definitions"] if "group" in version]
+        if had and not any(map(fits, had)):  # a node of 0.6 shows none
+            raise _managed("group", name)
+        return
     try:
         group = (yield from session.get(path))["group"]
     except errors.NotFoundError:
-        if _is_left_alone((yield from _history(session, path)), "group", name):
-            return
         body = (
             follows | settings | present(name=name, all=not follows or None, **{"from": format_point(start)})
         )
@@ -157,19 +177,10 @@ def declare_group(
             return
         except errors.AlreadyExistsError:
             group = (yield from session.get(path))["group"]
-    actual = {key: group[key] for key in _SELECTION if group.get(key)}
-    same = all(group.get(key, False) == value for key, value in plain.items())
-    same = same and all(parse_duration(group[key]) == value for key, value in durations.items())
-    if bypass_types is not None:
-        same = same and set(group.get("bypass_types", ())) == set(settings["bypass_types"])
-    follows_same = _comparable(actual) == _comparable(follows)
-    if same and follows_same:
-        return
-    if _is_left_alone((yield from _history(session, path)), "group", name):
-        return
-    if not follows_same:
+    if _comparable(followed(group)) != _comparable(follows):
         raise errors.AlreadyExistsError(
-            f"the group {name} follows {actual or 'all'}, not {follows or 'all'};"
+            f"the group {name} follows {followed(group) or 'all'}, not {follows or 'all'};"
             " change that with firn apply or firn group update, which keep its progress"
         )
-    yield from session.call(Call("PATCH", path, body=settings, changes=True))
+    if not fits(group):
+        yield from session.call(Call("PATCH", path, body=settings, changes=True))

@@ -64,6 +64,7 @@ class Request:
             ("Idempotency-Key", self.key),
             ("Firn-History-Id", self.history),
             ("Firn-Checkpoint", self.checkpoints),
+            ("Firn-Progress", "45s" if self.method == "PUT" else None),  # or a proxy ends a long plan
         )
         return [(name, value) for name, value in headers if value is not None]
 

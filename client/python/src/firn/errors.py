@@ -103,6 +103,10 @@ class InvalidError(FirnError):
 
     kind = "invalid"
 
+    def __init__(self, message: str, problem: Json | None = None) -> None:
+        super().__init__(message, problem)
+        self.unaccepted: list[Json] = (problem or {}).get("unaccepted", [])  # each has a name and a text
+
 
 class ConstraintError(InvalidError):
     """A `constraint` of a fold has refused the append. Nothing was stored."""

@@ -3,9 +3,11 @@ package rest
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -34,6 +36,25 @@ type Call struct {
 	Out  *bytes.Buffer // the answer
 	Mark *firn.Mark    // set by a route, for the headers
 	Undo func()        // set by a route; called if the answer cannot be sent
+
+	progress atomic.Value
+}
+
+// SetProgress says how far a [Long] call has come. Any goroutine may call it.
+func (c *Call) SetProgress(text string) { c.progress.Store(text) }
+
+// Progress returns the text of SetProgress.
+func (c *Call) Progress() string {
+	text, _ := c.progress.Load().(string)
+	return cmp.Or(text, "working")
+}
+
+// awaitMajority begins a [Long] call. Its work has no time limit, but the wait for a majority has.
+func (c *Call) awaitMajority(ctx context.Context) error {
+	ctx, stop := context.WithTimeout(ctx, c.Timeout())
+	defer stop()
+	_, _, err := c.Guard.Head(ctx, firn.Consistency{})
+	return err
 }
 
 // Limits of a page. It ends with the first item that reaches one of them.

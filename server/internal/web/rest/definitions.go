@@ -5,8 +5,10 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 var classes = map[string]firn.DefinitionClass{
@@ -70,35 +72,48 @@ func getDefinition(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 
 // Create a new version of a definition. To roll back, send an older source.
 //
+// The node first plans the change on all events that it concerns, which takes as long as it needs unless you set
+// `timeout`. The problem `invalid` lists in `unaccepted` each harmful finding and likely mistake that is not accepted.
+//
+//   - Firn-Progress
 //   - Idempotency-Key
 func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (*jsonapi.Definition, error) {
 	if r.Source == "" {
 		return nil, invalid("source is empty; send the definition's text, or use DELETE to delete it")
 	}
-	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, r.DefineOptions)
+	if r.Plan != "" && !deploy.IsFingerprint(r.Plan) {
+		return nil, invalid("plan is %.80q; send the fingerprint from POST /v1/checks/plan", r.Plan)
+	}
+	o := firn.DefineOptions{Numbers: r.Numbers, Force: r.Force}
+	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, o, deploy.Acceptance{Names: r.Accept, Fingerprint: r.Plan})
 }
 
 // Delete a definition. Its version history is kept.
 //
+// It is planned like a new version.
+//
 //   - expect {type: integer}: Delete it only if this version is active
-//   - weaken {type: boolean}: Delete a fold even if it is permanent or has constraints, or an upcaster even if
-//     constraints depend on it
+//   - accept {type: array, items: {type: string}}: The names of the harmful findings and likely mistakes to accept
+//   - Firn-Progress
 //   - Idempotency-Key
 func deleteDefinition(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 	expect := firn.Exists
 	if c.Values.Has("expect") {
 		expect = firn.At(firn.Revision(c.Number("expect")))
 	}
-	return c.define(ctx, nil, expect, firn.DefineOptions{Weaken: c.Flag("weaken")})
+	return c.define(ctx, nil, expect, firn.DefineOptions{}, deploy.Acceptance{Names: c.List("accept")})
 }
 
-func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions) (*jsonapi.Definition, error) {
+func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions, a deploy.Acceptance) (*jsonapi.Definition, error) {
 	class := c.class()
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	if class == firn.TagsDefinition {
 		return nil, invalid("the rules for tags are part of upcasters; change the upcaster that derives %.128q", c.name())
+	}
+	if err := c.awaitMajority(ctx); err != nil {
+		return nil, err
 	}
 	var change *dependents.UpcasterChange
 	if class == firn.UpcasterDefinition {
@@ -107,7 +122,8 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 			return nil, err
 		}
 	}
-	d, err := c.Guard.Define(ctx, c.changeID(), class, c.name(), source, expect, o)
+	planning := service.Planning{Begin: c.beginPlan, Review: func(p *deploy.Plan) error { return requireAccepted(p, a) }}
+	d, err := c.Guard.DefinePlanned(ctx, c.changeID(), firn.Definition{Class: class, Name: c.name(), Source: source}, expect, o, planning)
 	done := jsonapi.DefinitionOf(&d)
 	if err == nil && change != nil {
 		done.Affected = c.affectedBy(ctx, change)

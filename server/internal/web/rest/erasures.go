@@ -18,10 +18,7 @@ import (
 //
 //   - Idempotency-Key
 func erase(ctx context.Context, c *Call, r *firn.EraseRequest) (*jsonapi.Erasure, error) {
-	// The work has no time limit, but the wait for a majority has.
-	waiting, stop := context.WithTimeout(ctx, c.Timeout())
-	defer stop()
-	if _, _, err := c.Guard.Head(waiting, firn.Consistency{}); err != nil {
+	if err := c.awaitMajority(ctx); err != nil {
 		return nil, err
 	}
 	r.ID = cmp.Or(r.ID, c.changeID())

@@ -9,12 +9,12 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
 
-func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
-	g := &i.Group
+func groupOf(g *firn.Group) jsonapi.Group {
 	var erasures *bool
 	if g.Erasures {
 		erasures = &g.Erasures
@@ -23,18 +23,21 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 	if len(g.BypassTypes) > 0 {
 		bypassTypes = &g.BypassTypes
 	}
-	return jsonapi.GroupInfo{
-		Group: jsonapi.Group{
-			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
-			Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
-			Query: jsonapi.Query(g.Match),
-			DeliverySettings: jsonapi.DeliverySettings{
-				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
-				Lease: g.Lease, RetryMin: g.RetryMin, RetryMax: g.RetryMax, Erasures: erasures,
-				BypassTypes: bypassTypes,
-			},
+	return jsonapi.Group{
+		Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
+		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
+		Query: jsonapi.Query(g.Match),
+		DeliverySettings: jsonapi.DeliverySettings{
+			Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
+			Lease: g.Lease, RetryMin: g.RetryMin, RetryMax: g.RetryMax, Erasures: erasures,
+			BypassTypes: bypassTypes,
 		},
-		GroupInfo: *i, MayConsume: c.Guard.MayConsume(ctx, g), Hidden: i.Hidden, Paused: g.Paused, Checkpoint: i.Checkpoint,
+	}
+}
+
+func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
+	return jsonapi.GroupInfo{
+		Group: groupOf(&i.Group), GroupInfo: *i, MayConsume: c.Guard.MayConsume(ctx, &i.Group), Hidden: i.Hidden, Paused: i.Group.Paused, Checkpoint: i.Checkpoint,
 		WaitingEvents: i.WaitingEvents, WaitingEstimated: i.WaitingEstimated,
 	}
 }
@@ -149,7 +152,13 @@ func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (*
 // List all versions of a group's settings, oldest first. Each source is JSON in the stored format.
 func listGroupVersions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error) {
 	all, err := c.Guard.DefinitionVersions(ctx, firn.GroupDefinition, c.name(), firn.Consistency{})
-	return new(versionList(all)), err
+	list := versionList(all)
+	for i := range list.Definitions {
+		if g, err := service.GroupOf(&all[i]); err == nil { // else it is a deletion
+			list.Definitions[i].Group = new(groupOf(&g))
+		}
+	}
+	return &list, err
 }
 
 // Delete a group.

@@ -134,14 +134,14 @@ var Routes = []Route{
 	// definitions
 	{"GET /v1/definitions/{kind}", "at" + fresh, 0, withoutBody(listDefinitions)},
 	{"GET /v1/definitions/{kind}/{name}", "version" + fresh, 0, withoutBody(getDefinition)},
-	{"PUT /v1/definitions/{kind}/{name}", "", Leader | Large, withBody(putDefinition)},
-	{"DELETE /v1/definitions/{kind}/{name}", "expect weaken", Leader, withoutBody(deleteDefinition)},
+	{"PUT /v1/definitions/{kind}/{name}", "", Leader | Large | Long, withBody(putDefinition)},
+	{"DELETE /v1/definitions/{kind}/{name}", "expect accept", Leader | Long, withoutBody(deleteDefinition)},
 	{"GET /v1/definitions/{kind}/{name}/versions", fresh, 0, withoutBody(listVersions)},
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},
 	{"POST /v1/checks/view", "", Query, withBody(checkView)},
 	{"POST /v1/checks/types", "", 0, withBody(checkTypes)},
-	{"POST /v1/checks/plan", "", Leader, withBody(checkPlan)},
+	{"POST /v1/checks/plan", "", Leader | Long, withBody(checkPlan)},
 
 	// views
 	{"POST /v1/sql", "", Query, withoutBody(querySQL)},

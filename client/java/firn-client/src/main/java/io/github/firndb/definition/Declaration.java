@@ -1,15 +1,13 @@
 package io.github.firndb.definition;
 
-import io.github.firndb.Warning;
 import io.github.firndb.error.AlreadyExistsException;
 import io.github.firndb.error.ConflictException;
-import io.github.firndb.error.DeletedException;
+import io.github.firndb.error.InvalidException;
 import io.github.firndb.error.NotFoundException;
 import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
 import io.github.firndb.json.Json;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.UUID;
 
 /** Sets one definition, while other instances of the program may be doing the same. */
@@ -31,6 +29,16 @@ final class Declaration {
     Version latest() {
       return versions.isEmpty() ? Version.NONE : versions.getLast();
     }
+
+    /** A version that repeats the text of the one before it is no reason to wait. */
+    long lastChangeTo(String source) {
+      return versions.reversed().stream()
+          .dropWhile(version -> !version.source().equals(source))
+          .takeWhile(version -> version.source().equals(source))
+          .mapToLong(Version::number)
+          .min()
+          .orElse(0);
+    }
   }
 
   private final Session session;
@@ -49,45 +57,37 @@ final class Declaration {
     }
   }
 
-  /** Returns the version that is in force afterwards. */
-  Version apply() {
-    Version current = current();
-    if (current.source().equals(source)) {
-      return current;
-    }
+  /** The latest version, and the first version of a view that will do; 0 if it is deleted. */
+  record Result(long version, long awaited) {}
+
+  Result apply(List<String> accept) {
     History history = history();
     while (true) {
       Version latest = history.latest();
-      if (latest.source().equals(source)) { // another process was faster
-        return latest;
+      long same = history.lastChangeTo(source);
+      if (same > 0) {
+        return new Result(latest.number(), latest.exists() ? same : 0);
       }
       if (history.managed()) {
-        session.warn(
-            new Warning(
-                "managed_definition",
-                subject
-                    + " is not declared, because firn apply manages it; change its file instead"));
-        return latest;
+        throw new AlreadyExistsException(
+            "firn apply manages %s, and no version of it is like this one;".formatted(subject)
+                + " change its file instead, and remove this declaration");
       }
       try {
-        Version stored = replace(latest);
-        warnIfReverted(history);
-        return stored;
-      } catch (ConflictException | AlreadyExistsException e) {
+        long version = replace(latest, accept);
+        return new Result(version, version);
+      } catch (ConflictException | AlreadyExistsException | NotFoundException e) {
         History before = history;
         history = history();
         if (history.equals(before)) { // no race explains the refusal
           throw e;
         }
+      } catch (InvalidException e) {
+        if (accept.isEmpty() || e.problem().find("unaccepted").isPresent()) {
+          throw e;
+        }
+        accept = List.of(); // a node of 0.6 has no plan, and refuses the field
       }
-    }
-  }
-
-  private Version current() {
-    try {
-      return Version.of(session.call(Call.get(path)));
-    } catch (NotFoundException | DeletedException e) {
-      return Version.NONE;
     }
   }
 
@@ -103,32 +103,15 @@ final class Declaration {
     }
   }
 
-  private Version replace(Version latest) {
-    Json body =
+  private long replace(Version latest, List<String> accept) {
+    Json.Builder body =
         Json.object()
             .put("source", source)
-            .put("expect", latest.exists() ? latest.number() : "none")
-            .build();
-    Json answer =
-        session.call(Call.put(path).body(body).key(UUID.randomUUID().toString()).changes());
-    return new Version(answer.get("version").asLong(), source);
-  }
-
-  private void warnIfReverted(History history) {
-    OptionalLong old =
-        history.versions().stream()
-            .filter(version -> version.source().equals(source))
-            .mapToLong(Version::number)
-            .max();
-    if (old.isPresent()) {
-      session.warn(
-          new Warning(
-              "superseded_definition",
-              subject
-                  + " was reverted to the source of version "
-                  + old.getAsLong()
-                  + ", which was superseded; an old instance may have undone a deployment; use firn"
-                  + " apply to prevent this"));
+            .put("expect", latest.exists() ? latest.number() : "none");
+    if (!accept.isEmpty()) {
+      body.put("accept", accept);
     }
+    Call put = Call.put(path).body(body.build()).key(UUID.randomUUID().toString());
+    return session.call(put.changes().longRunning()).get("version").asLong();
   }
 }

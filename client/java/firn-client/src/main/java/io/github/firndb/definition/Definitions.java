@@ -5,12 +5,14 @@ import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
 import io.github.firndb.json.Json;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Declares definitions, which a program may repeat at each start. Each method takes the source as
- * YAML or JSON, and returns the version, which is new only if the source has changed.
+ * YAML or JSON, and returns the latest version. A source that any version has had changes nothing.
  *
- * <p>A name that {@code firn apply} has set or deleted is left alone, with a warning.
+ * <p>A new source throws {@code InvalidException} unless {@code accept} names each harmful finding
+ * and likely mistake of its plan.
  */
 public final class Definitions {
   private static final Duration VIEW_WAIT = Duration.ofMinutes(1);
@@ -24,44 +26,44 @@ public final class Definitions {
   }
 
   /** Declares a fold, which computes the state of a stream. */
-  public long declareFold(String name, String source) {
-    return declare("fold", name, source);
+  public long declareFold(String name, String source, String... accept) {
+    return declare("fold", name, source, accept);
   }
 
   /** Declares an upcaster, which converts old events as they are read. */
-  public long declareUpcaster(String name, String source) {
-    return declare("upcaster", name, source);
+  public long declareUpcaster(String name, String source, String... accept) {
+    return declare("upcaster", name, source, accept);
   }
 
   /** Declares a schema. The source is JSON with type, version, schema and optionally category. */
-  public long declareSchema(String name, String source) {
-    return declare("schema", name, source);
+  public long declareSchema(String name, String source, String... accept) {
+    return declare("schema", name, source, accept);
   }
 
-  /** Declares a view, and waits up to a minute until this version answers queries. */
-  public long declareView(String name, String source) {
-    return declareView(name, source, VIEW_WAIT);
+  /** Declares a view, and waits up to a minute until this source or a later one answers queries. */
+  public long declareView(String name, String source, String... accept) {
+    return declareView(name, source, VIEW_WAIT, accept);
   }
 
   /**
-   * Declares a view, and waits until this version answers queries. Zero does not wait.
+   * Declares a view, and waits until this source or a later one answers queries. Zero does not wait.
    *
    * @throws TimedOutException if the view is declared, but still being built
    */
-  public long declareView(String name, String source, Duration wait) {
+  public long declareView(String name, String source, Duration wait, String... accept) {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("the wait is " + wait + "; pass zero or more");
     }
     Session operation = session.forOperation();
-    Declaration.Version version = new Declaration(operation, "view", name, source).apply();
-    if (version.exists() && !wait.isZero()) {
-      awaitView(operation, name, version.number(), wait);
+    var result = new Declaration(operation, "view", name, source).apply(List.of(accept));
+    if (result.awaited() > 0 && !wait.isZero()) {
+      awaitView(operation, name, result.awaited(), wait);
     }
-    return version.number();
+    return result.version();
   }
 
-  private long declare(String kind, String name, String source) {
-    return new Declaration(session.forOperation(), kind, name, source).apply().number();
+  private long declare(String kind, String name, String source, String... accept) {
+    return new Declaration(session.forOperation(), kind, name, source).apply(List.of(accept)).version();
   }
 
   private static void awaitView(Session operation, String name, long version, Duration wait) {

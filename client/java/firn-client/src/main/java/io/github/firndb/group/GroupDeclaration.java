@@ -1,6 +1,5 @@
 package io.github.firndb.group;
 
-import io.github.firndb.Warning;
 import io.github.firndb.error.AlreadyExistsException;
 import io.github.firndb.error.NotFoundException;
 import io.github.firndb.internal.Params;
@@ -34,7 +33,7 @@ final class GroupDeclaration {
     try {
       current = read();
     } catch (NotFoundException e) {
-      if (warnIfManaged() || create()) {
+      if (isManaged() || create()) {
         return;
       }
       current = read();
@@ -69,13 +68,10 @@ final class GroupDeclaration {
   }
 
   private void update(Json current) {
-    boolean sameSelection = agree(current, group.selection, SELECTION);
-    boolean unchanged =
-        sameSelection && agree(current, group.settings, group.settings.asMap().keySet());
-    if (unchanged || warnIfManaged()) {
+    if (fits(current) || isManaged()) {
       return;
     }
-    if (!sameSelection) {
+    if (!agree(current, group.selection, SELECTION)) {
       throw new AlreadyExistsException(
           "the group %s follows %s, not %s; "
                   .formatted(
@@ -85,28 +81,31 @@ final class GroupDeclaration {
     session.call(Call.patch(path).body(group.settings).changes());
   }
 
-  /** Returns whether {@code firn apply} has set or deleted the group. */
-  private boolean warnIfManaged() {
-    boolean managed;
+  /** Returns whether {@code firn apply} has set or deleted the group, which then stays as it is. */
+  private boolean isManaged() {
+    Json history;
     try {
-      managed =
-          session
-              .call(Call.get(path + "/versions"))
-              .find("managed")
-              .map(Json::asBoolean)
-              .orElse(false);
+      history = session.call(Call.get(path + "/versions"));
     } catch (NotFoundException neverDefined) {
       return false;
     }
-    if (managed) {
-      session.warn(
-          new Warning(
-              "managed_definition",
-              "the group "
-                  + group.name()
-                  + " is not declared, because firn apply manages it; change its file instead"));
+    boolean managed = history.find("managed").map(Json::asBoolean).orElse(false);
+    List<Json> had = // a node of 0.6 shows none
+        history.get("definitions").asList().stream()
+            .flatMap(version -> version.find("group").stream())
+            .toList();
+    if (managed && !had.isEmpty() && had.stream().noneMatch(this::fits)) {
+      throw new AlreadyExistsException(
+          "firn apply manages the group %s, and no version of it is like this one;"
+                  .formatted(group.name())
+              + " change its file instead, and remove this declaration");
     }
     return managed;
+  }
+
+  private boolean fits(Json stored) {
+    return agree(stored, group.selection, SELECTION)
+        && agree(stored, group.settings, group.settings.asMap().keySet());
   }
 
   private static boolean agree(Json one, Json other, Collection<String> fields) {

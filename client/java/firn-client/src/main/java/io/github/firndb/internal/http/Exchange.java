@@ -65,6 +65,9 @@ final class Exchange {
     if (call.key != null) {
       request.header("Idempotency-Key", call.key);
     }
+    if (call.longRunning && method.equals("PUT")) {
+      request.header("Firn-Progress", "45s"); // or a proxy ends a long plan
+    }
     if (!call.checkpoints.isEmpty()) {
       request.header("Firn-Checkpoint", String.join(", ", call.checkpoints));
     }
