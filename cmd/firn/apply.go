@@ -2,9 +2,8 @@ package main
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,15 +20,13 @@ import (
 
 type applyOptions struct {
 	previewFlags
-	all, export, exitCode, wait bool
-	timed                       bool // --timeout is given
-	strict                      failOnWarning
-	accepted                    deploy.Acceptance
-	excerpt                     bool // the argument is a file with one definition
+	export, exitCode, wait bool
+	timed                  bool // --timeout is given
+	excerpt                bool // the argument is a file with one definition
 
 	// For firn up --apply.
-	decide func(*session, *deploy.Plan) error // takes the place of the flags that accept a plan
-	brief  bool                               // a plan without changes is one line
+	decide func(*session, deploy.Review) error // takes the place of the question; nil accepts what is open
+	brief  bool                                // a plan without changes is one line
 }
 
 func newApplyCommand(c *console) *cobra.Command {
@@ -44,17 +41,16 @@ retention policies. Nothing is deleted unless a file marks it with "absent: true
 Instead of DIR, name one file, or - for standard input.
 
 The command first prints a plan: a diff of each definition, and the effects of the new
-definitions on rows, states, schedules and erasures. For a large category it reads only
-a sample of the events, and the plan says so. All definitions and groups then switch
-together, and the command waits until the nodes have built the changed views.
+definitions on rows, states, schedules and erasures. It reads every event that the change
+concerns. All definitions and groups then switch together, and the command waits until
+the nodes have built the changed views.
 
-A harmful change requires confirmation on a terminal, or a flag: --accept for one effect
-or note that the plan names, --plan for all that a dry run has shown, or --yes for any.
+A harmful effect or a likely mistake stops the command. Confirm it on a terminal, accept
+it by name with --accept, or accept all that a dry run has shown with --plan.
 
 Exit status:
-  0  the files were applied, or a dry run found no harmful change
-  1  the plan has a harmful change, or --fail-on-warning found a likely mistake;
-     nothing was changed
+  0  the files were applied, or a dry run found that they would be
+  1  a harmful effect or a likely mistake is not accepted; nothing was changed
   2  a file has an error
   3  the definitions were changed concurrently, --plan is for other files or
      definitions, or --exit-code found a difference
@@ -90,22 +86,20 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 		},
 	}
 	f := cmd.Flags()
-	o.addWithHelp(f, "print the plan without applying it", "accept harmful changes")
-	f.StringSliceVar(&o.accepted.Names, "accept", nil, "accept the harmful effect or the note with this name, as the plan prints it; may be repeated")
+	o.addWithHelp(f, "print the plan without applying it")
+	o.addPlanning(f)
 	f.StringVar(&o.accepted.Fingerprint, "plan", "", "apply only the plan with this fingerprint, from a dry run, and accept its effects and notes")
-	f.BoolVar(&o.all, "all", false, "compute the effects from all stored events instead of a sample")
 	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
 	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
 	o.addExamples(f)
-	o.strict.addFlag(cmd)
 	return cmd
 }
 
 func (o *applyOptions) check() error {
 	switch {
-	case o.export && (o.dryRun || o.all || o.yes || o.exitCode || bool(o.strict)):
-		return usage("--export cannot be combined with --dry-run, --all, --yes, --exit-code or --fail-on-warning")
+	case o.export && (o.dryRun || o.sample || o.yes || o.exitCode):
+		return usage("--export cannot be combined with --dry-run, --sample, --yes or --exit-code")
 	case o.export && (o.accepted.Names != nil || o.accepted.Fingerprint != ""):
 		return usage("--export cannot be combined with --accept or --plan")
 	case o.exitCode && !o.dryRun:
@@ -145,11 +139,10 @@ func (o *applyOptions) deploy(s *session, set *deploy.Set) (*deploy.Plan, error)
 	if err != nil {
 		return nil, err
 	}
-	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead, Excerpt: o.excerpt}
-	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
+	options := deploy.Options{Sample: o.sample, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead, Excerpt: o.excerpt}
 	var plan *deploy.Plan
 	err = s.planning(func(db deploy.Target) (err error) {
-		defer s.eraseBar()
+		defer s.showProgress(&options)()
 		plan, err = deploy.NewPlan(s.ctx, db, set, options)
 		return err
 	})
@@ -160,21 +153,16 @@ func (o *applyOptions) deploy(s *session, set *deploy.Set) (*deploy.Plan, error)
 	if o.brief && len(plan.Changes) == 0 {
 		return plan, out.end(false, 0)
 	}
-	if o.yes && o.accepted.Fingerprint == "" {
-		review.Harms = nil
-	}
-	if !o.strict {
-		review.Warnings = nil
-	}
-	if err := out.begin(&review, o.dryRun); err != nil {
+	if err := out.begin(o.dryRun); err != nil {
 		return nil, err
 	}
+	s.printUnused(review)
 	var switched firn.Position
-	err = o.approve(s, plan, &review)
+	err = o.approve(s, plan, review)
 	applies := err == nil && !o.dryRun && len(plan.Changes) > 0
 	if applies {
 		err = s.planning(func(db deploy.Target) (err error) {
-			switched, err = plan.Apply(s.ctx, db)
+			switched, err = plan.Apply(s.ctx, db, deploy.Acceptance{Names: slices.Concat(o.accepted.Names, review.Names()), Fingerprint: o.accepted.Fingerprint})
 			return err
 		})
 	}
@@ -182,44 +170,29 @@ func (o *applyOptions) deploy(s *session, set *deploy.Set) (*deploy.Plan, error)
 	return plan, cmp.Or(err, printed)
 }
 
-// approve returns why the command ends with the plan.
-func (o *applyOptions) approve(s *session, plan *deploy.Plan, review *deploy.Review) error {
+// approve returns why the command ends with the plan. If that is nil, a person has accepted what was open.
+func (o *applyOptions) approve(s *session, plan *deploy.Plan, review deploy.Review) error {
 	if !o.dryRun {
 		if err := plan.CheckRights(); err != nil {
 			return err
 		}
 	}
 	if o.decide != nil {
-		return o.decide(s, plan)
+		return o.decide(s, review)
 	}
-	if review.IsOtherPlan {
-		return firn.Errorf(firn.ErrConflict, "--plan %s was made from other files, or under other definitions in force; nothing was changed. Review the plan of a new dry run", o.accepted.Fingerprint)
-	}
-	if err := o.strict.check(review.Warnings); err != nil {
-		return fmt.Errorf("%w; nothing was changed", err)
-	}
-	if bool(o.strict) && plan.Sampled && !o.all {
-		return errors.New("--fail-on-warning needs every event, but the plan read only a sample, so nothing was changed; add --all")
-	}
-	harms := plural(plan.Harms(), "harmful effect")
-	if open := uint64(len(review.Harms)); open > 0 && open < plan.Harms() {
-		harms += fmt.Sprintf(", %d of them not accepted", open)
-	}
-	switch {
-	case o.accepted.Fingerprint != "" && len(review.Harms) > 0:
-		return fmt.Errorf("the reviewed plan did not have %s; nothing was changed. Review the plan of a new dry run", strings.Join(review.Harms, ", "))
-	case len(plan.Changes) > 0 && o.wantsQuestion(s.console):
-		if s.print.Format == "json" { // which has the plan only in its result
-			s.printPreview(&deploy.Preview{Findings: plan.Findings, Notes: plan.Notes})
+	stop, changes := review.Err(), plural(uint64(len(plan.Changes)), "change")
+	asks := len(plan.Changes) > 0 && o.wantsQuestion(s.console)
+	if stop != nil {
+		if isShown := asks || s.print.Format != "json"; !isShown || !o.mayConfirm(s.console) || o.accepted.Fingerprint != "" || len(plan.Changes) == 0 {
+			return stop
 		}
-		return s.ask("The plan has " + plural(uint64(len(plan.Changes)), "change") + " and " + harms + ". Apply it?")
-	case len(review.Harms) == 0:
-	case s.terminalIn && !o.dryRun && s.print.Format != "json":
-		return s.confirm(false, "The plan has "+harms+", marked with !. Apply it?")
-	case plan.RollsBack():
-		return fmt.Errorf("the plan has %s; nothing was changed. After this rollback, readers could misread events, so change the files as the plan says", harms)
-	default:
-		return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or accept it with --accept or --yes", harms)
+		asks, changes = true, changes+", with "+review.String()
+	}
+	if asks {
+		if s.print.Format == "json" { // which has the plan only in its result
+			s.printPreview(&deploy.Preview{Findings: plan.Findings, Warnings: plan.Warnings, Notes: plan.Notes})
+		}
+		return s.ask("The plan has " + changes + ". Apply it?")
 	}
 	if o.exitCode && len(plan.Changes) > 0 {
 		return firn.Errorf(firn.ErrConflict, "the store differs from the files in %s", plural(uint64(len(plan.Changes)), "place"))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -25,9 +24,8 @@ func (p planPrinter) line(format string, args ...any) {
 	fmt.Fprintln(p.print.W, escape.Line(fmt.Sprintf(format, args...)))
 }
 
-// begin prints the plan, and the names of what review has left open.
-func (p planPrinter) begin(review *deploy.Review, dryRun bool) error {
-	defer p.printUnused(review)
+// begin prints the plan.
+func (p planPrinter) begin(dryRun bool) error {
 	if p.print.Format == "json" {
 		return nil
 	}
@@ -49,29 +47,17 @@ func (p planPrinter) begin(review *deploy.Review, dryRun bool) error {
 		}
 	}
 	if p.plan.Sampled {
-		p.line("note: a sample can miss a change; --all reads every event")
+		p.line("note: a sample can miss a change")
 	}
 	report := p.plan.Report()
 	for _, note := range report.Notes {
 		p.printWrapped("note: " + escape.Line(note))
 	}
 	p.printNames("in no file, and left alone", report.Unlisted)
-	if names := slices.Concat(review.Harms, review.Warnings); len(names) > 0 {
-		p.line("to accept by name:")
-		for _, name := range slices.Compact(names) {
-			p.line("    --accept %s", name)
-		}
-	}
 	if dryRun && report.Fingerprint != "" {
 		p.line("to apply only this plan: --plan %s", report.Fingerprint)
 	}
 	return p.print.W.Flush()
-}
-
-func (p planPrinter) printUnused(review *deploy.Review) {
-	for _, unused := range review.Unused {
-		p.printNotes([]string{"warning: " + unused})
-	}
 }
 
 // planWidth is that of a plan in a log.

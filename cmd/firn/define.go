@@ -22,11 +22,14 @@ type changeFlags struct {
 	preview    previewFlags
 }
 
-func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
+func (o *changeFlags) add(f *pflag.FlagSet, class firn.DefinitionClass, expect string) {
 	f.StringVar(&o.expect, "expect", "", "expected version of the definition: any, none, exists or a version number (default: "+expect+")")
 	o.addID(f)
 	o.preview.add(f)
 	o.preview.addExamples(f)
+	if class != firn.UserDefinition && class != firn.RoleDefinition {
+		o.preview.addPlanning(f)
+	}
 }
 
 func (o *changeFlags) addID(f *pflag.FlagSet) {
@@ -93,8 +96,11 @@ func (s *session) define(d *definitionChange) error {
 			if d.class == firn.UpcasterDefinition {
 				v.Options.NodesDown = s.nodesDown()
 			}
+			v.Store = s.timedStore()
+			done := s.showProgress(&v.Options)
 			p := v.Define(s.ctx, next, d.expect)
-			if needsConsent := deploy.NeedsConsent(p.Findings) && !d.preview.yes; needsConsent || d.preview.dryRun {
+			done()
+			if d.preview.dryRun || p.Review(d.preview.accepted).Err() != nil {
 				v.Validate(s.ctx, p, next, d.options)
 			}
 			return p
@@ -105,10 +111,11 @@ func (s *session) define(d *definitionChange) error {
 
 // storeDefinition makes the change and prints what is defined then.
 func (s *session) storeDefinition(d *definitionChange, p *deploy.Preview) error {
-	switch d.options.Weaken = deploy.Weakens(p.Findings); {
-	case deploy.NeedsConsent(p.Findings): // the user has accepted it
-		d.words = append(d.words, "--yes")
-	case d.options.Weaken && p.Version > 0 && d.class == firn.FoldDefinition && (d.expect == firn.Any || d.expect == firn.Exists):
+	for _, name := range p.Review(deploy.Acceptance{}).Names() { // the user has accepted them
+		d.words = append(d.words, "--accept", name)
+	}
+	d.options.Weaken = deploy.Weakens(p.Findings)
+	if isOpen := d.expect == firn.Any || d.expect == firn.Exists; isOpen && d.options.Weaken && p.Version > 0 && d.class == firn.FoldDefinition {
 		d.expect = firn.At(firn.Revision(p.Version)) // the preview says nothing of a later version's constraints
 	}
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)

@@ -230,7 +230,7 @@ func newRollbackCommand(c *console, class firn.DefinitionClass) *cobra.Command {
 			return c.connected(cmd, func(s *session) error { return s.rollback(&d, version, o.expect == "") })
 		},
 	}
-	o.add(cmd.Flags(), "the current version when the command starts")
+	o.add(cmd.Flags(), class, "the current version when the command starts")
 	if switchable(class) {
 		o.addForce(cmd.Flags())
 	}
@@ -294,6 +294,6 @@ func newUndefineCommand(c *console, class firn.DefinitionClass) *cobra.Command {
 			return c.connected(cmd, func(s *session) error { return s.define(&d) })
 		},
 	}
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), class, "any")
 	return cmd
 }

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -30,7 +33,24 @@ func examplesFor(isTerminal bool) int {
 func (s *session) planning(do func(deploy.Target) error) error {
 	s.patience.Rest()
 	defer s.patience.Moved()
-	return do(timedStore{s.db, s.timeout + s.timeout/timeoutMargin})
+	return do(s.timedStore())
+}
+
+func (s *session) timedStore() timedStore {
+	return timedStore{s.db, s.timeout + s.timeout/timeoutMargin}
+}
+
+// showProgress makes a plan show how far it has read. Call the result once it is computed.
+func (s *session) showProgress(o *deploy.Options) (done func()) {
+	shown := false
+	o.Working = func(subject string) func(done, total uint64) {
+		return s.progress("checking "+subject, func() { shown = true })
+	}
+	return func() {
+		if shown {
+			s.eraseBar()
+		}
+	}
 }
 
 // timedStore gives each read its own timer.
@@ -47,32 +67,31 @@ func (t timedStore) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[f
 	return patience.Timed(ctx, t.timeout, q, t.store.Streams)
 }
 
-// watchEffects notes the definitions in force. Call the function that it returns once one of them is
-// checked: it prints the harmful findings of firn apply's plan on standard error.
-func (s *session) watchEffects(next *firn.Definition) (tell func()) {
-	trial, err := deploy.NewTrial(s.ctx, s.db, server.Parsers())
-	return func() {
-		_ = s.print.W.Flush() // the command's last flush reports the error
+// endCheck ends the check of a definition with the notes and the harmful findings of its plan. It
+// returns what the check has found to fail, or else what would stop a deployment.
+func (s *session) endCheck(next *firn.Definition, accepted deploy.Acceptance, failure error) error {
+	_ = s.print.W.Flush() // the command's last flush reports the error
+	var effects *dryrun.Effects
+	err := s.planning(func(db deploy.Target) error {
+		trial, err := deploy.NewTrial(s.ctx, db, server.Parsers())
 		if err == nil {
-			err = s.planning(func(db deploy.Target) error { return s.warnOfEffects(trial, db, next) })
+			o := deploy.Options{Examples: examplesFor(s.terminalErr), Check: true}
+			defer s.showProgress(&o)()
+			effects, err = trial.Effects(s.ctx, db, []firn.Definition{*next}, o)
 		}
-		if err != nil {
-			fmt.Fprintf(s.err, "firn: could not find out which results this changes: %v\n", err)
-		}
-	}
-}
-
-func (s *session) warnOfEffects(trial deploy.Trial, db deploy.Store, next *firn.Definition) error {
-	effects, err := trial.Effects(s.ctx, db, []firn.Definition{*next}, deploy.Options{Examples: examplesFor(s.terminalErr)})
-	if err != nil {
 		return err
+	})
+	if err != nil {
+		return cmp.Or(failure, err)
 	}
-	for _, f := range effects.Findings {
-		if f.Harmful {
-			fmt.Fprint(s.err, findingText("firn: warning: ", &f))
-		}
+	for _, note := range effects.Warnings {
+		s.printNotes([]string{strings.TrimPrefix(note, fmt.Sprintf("%s %s: ", next.Class, next.Name))})
 	}
-	return nil
+	shown := slices.DeleteFunc(effects.Findings, func(f dryrun.Finding) bool { return !f.Harmful && f.Kind != dryrun.Total })
+	s.printPreview(&deploy.Preview{Findings: shown})
+	review := accepted.Review(shown, effects.Warnings)
+	s.printUnused(review)
+	return cmp.Or(failure, review.Err())
 }
 
 // findingText returns the lines of a finding.

@@ -47,7 +47,7 @@ func newFoldCreateCommand(c *console) *cobra.Command {
 			return c.connected(cmd, func(s *session) error { return s.create(&d, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), firn.FoldDefinition, "any")
 	o.addForce(cmd.Flags())
 	return cmd
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -16,7 +17,7 @@ import (
 
 func newFoldCheckCommand(c *console) *cobra.Command {
 	var failures int
-	var strict failOnWarning
+	var accepted deploy.Acceptance
 	cmd := &cobra.Command{
 		Use:   "check FILE|-",
 		Short: "Test a fold against stored events before you create it",
@@ -24,10 +25,11 @@ func newFoldCheckCommand(c *console) *cobra.Command {
 Each stream is tested up to its first failure. If there are no failures, the fold is
 also tested on the events as they would be after an erasure. Nothing is changed.
 
-Notes on standard error point out likely mistakes, such as a field that a rule computes
-with and events lack, a misspelt type, or an inexact result.
+Standard error has the likely mistakes, such as a misspelt type, the harmful effects, and
+the total of each conserved quantity.
 
-The exit status is 0 if nothing fails, and 1 otherwise. See firn docs guides/folds.`,
+The exit status is 1 if anything fails, or if a deployment would stop at a harmful
+effect or a likely mistake. See firn docs guides/folds.`,
 		Example: `  firn fold check cart.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -38,15 +40,15 @@ The exit status is 0 if nothing fails, and 1 otherwise. See firn docs guides/fol
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures, strict) })
+			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures, accepted) })
 		},
 	}
 	cmd.Flags().IntVar(&failures, "failures", 100, "maximum number of failures to list; all failures are counted")
-	strict.addFlag(cmd)
+	addAccept(cmd.Flags(), &accepted)
 	return cmd
 }
 
-func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int, strict failOnWarning) error {
+func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int, accepted deploy.Acceptance) error {
 	var r *dryrun.FoldReport
 	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
 		o.Failures = failures
@@ -69,10 +71,8 @@ func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures i
 	if err != nil {
 		return err
 	}
-	s.printNotes(r.Notes)
-	s.watchEffects(&firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: source})()
 	if r.Failed > 0 {
-		return fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), r.Failed, plural(r.Streams, "stream"))
+		err = fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), r.Failed, plural(r.Streams, "stream"))
 	}
-	return strict.check(r.Notes)
+	return s.endCheck(&firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: source}, accepted, err)
 }

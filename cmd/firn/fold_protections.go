@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -65,6 +64,3 @@ func (s *session) withProtections(fields []output.Field, d *firn.Definition, bes
 	}
 	return fields
 }
-
-// errWeakens ends a change that removes protections, if nobody can be asked.
-var errWeakens = errors.New("this would weaken the fold's protections, so nothing was changed; add --yes to accept that")

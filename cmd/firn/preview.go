@@ -18,19 +18,21 @@ import (
 // previewFlags are those of every command that hides events or changes answers.
 type previewFlags struct {
 	dryRun, confirm, yes bool
+	sample               bool
+	accepted             deploy.Acceptance
 	examples             int
 	set                  *pflag.FlagSet
 }
 
 func (o *previewFlags) add(f *pflag.FlagSet) {
-	o.addWithHelp(f, "show the effect and how to undo it, without changing anything", "skip the confirmation prompt")
+	o.addWithHelp(f, "show the effect and how to undo it, without changing anything")
 }
 
-func (o *previewFlags) addWithHelp(f *pflag.FlagSet, dryRun, yes string) {
+func (o *previewFlags) addWithHelp(f *pflag.FlagSet, dryRun string) {
 	o.set = f
 	f.BoolVar(&o.dryRun, "dry-run", false, dryRun)
 	f.BoolVar(&o.confirm, "confirm", false, "show the effect, and ask before making the change (environment: FIRN_CONFIRM=1)")
-	f.BoolVar(&o.yes, "yes", false, yes)
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 }
 
 // addExamples is for commands whose effects may show stored values.
@@ -88,11 +90,12 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 	}
 	asksAnyway := c.question != "" && s.terminalIn && !o.yes
 	asks := asksAnyway || o.wantsQuestion(s.console)
-	s.patience.Rest()
-	p := c.preview(&deploy.Previewer{
-		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: o.examples}, Now: s.storeNow(), Timeout: s.timeout,
+	v := &deploy.Previewer{
+		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: o.examples, Sample: o.sample}, Now: s.storeNow(), Timeout: s.timeout,
 		Quick: !asks && !o.dryRun,
-	})
+	}
+	s.patience.Rest()
+	p := c.preview(v)
 	s.patience.Moved()
 	if err := s.ctx.Err(); err != nil {
 		return err
@@ -100,30 +103,42 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 	if p.Protected {
 		return p.Refusal
 	}
+	review := p.Review(o.accepted)
+	s.printUnused(review)
 	if o.dryRun && !c.commitsDryRun {
-		return s.printDryRun(p, c.fields)
+		if err := s.printDryRun(p, c.fields); err != nil {
+			return err
+		}
+		return review.Err()
 	}
-	if deploy.NeedsConsent(p.Findings) && !o.yes {
+	if stop := review.Err(); stop != nil {
 		if p.Refusal != nil { // accepting it would not help
 			return p.Refusal
 		}
-		if asks = asks || s.terminalIn; !asks {
-			s.printPreview(&deploy.Preview{Findings: p.Findings})
-			return errWeakens
+		if !o.mayConfirm(s.console) {
+			s.printPreview(&deploy.Preview{Findings: p.Findings, Warnings: p.Warnings})
+			return stop
 		}
+		asks, c.question = true, fmt.Sprintf("The change has %s. Continue?", review)
 	}
 	if asks {
 		s.printPreview(p)
 		if err := s.ask(cmp.Or(c.question, "Continue?")); err != nil {
 			return err
 		}
-		return c.commit(p)
 	}
-	if err := c.commit(p); err != nil {
+	if isStale, err := v.IsStale(s.ctx, p); err != nil {
 		return err
+	} else if isStale {
+		s.printNotes([]string{"definitions were changed meanwhile; computing the effect again"})
+		c.question = ""
+		return s.change(o, c)
 	}
-	s.printPreview(p)
-	return nil
+	err := c.commit(p)
+	if err == nil && !asks {
+		s.printPreview(p)
+	}
+	return err
 }
 
 func (s *session) printPreview(p *deploy.Preview) {
@@ -135,7 +150,7 @@ func (s *session) printPreview(p *deploy.Preview) {
 		}
 		_, _ = fmt.Fprint(s.err, findingText(prefix, &f))
 	}
-	s.printNotes(p.Notes)
+	s.printNotes(slices.Concat(p.Warnings, p.Notes))
 	if p.Undo != "" {
 		s.printNotes([]string{s.withTarget(p.Undo)})
 	}

@@ -57,7 +57,7 @@ func newRoleCreateCommand(c *console) *cobra.Command {
 	}
 	rules.Add(cmd.Flags())
 	addForcePrefix(cmd.Flags(), &o.force)
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), firn.RoleDefinition, "any")
 	return cmd
 }
 

@@ -59,7 +59,7 @@ func newSchemaCreateCommand(c *console) *cobra.Command {
 		},
 	}
 	target.add(cmd.Flags())
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), firn.SchemaDefinition, "any")
 	return cmd
 }
 

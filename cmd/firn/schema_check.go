@@ -18,6 +18,7 @@ import (
 type schemaCheckOptions struct {
 	schemaTarget
 	failures int
+	accepted deploy.Acceptance
 }
 
 func newSchemaCheckCommand(c *console) *cobra.Command {
@@ -29,7 +30,8 @@ func newSchemaCheckCommand(c *console) *cobra.Command {
 whether it would reject what your applications append. Each event is validated as
 stored, without upcasting, and also as it would be after an erasure. Nothing is changed.
 
-The exit status is 0 if all events are valid, and 1 otherwise.`,
+The exit status is 1 if an event is invalid, or if a deployment would stop at a
+harmful effect or a likely mistake.`,
 		Example: `  firn schema check placed.json --type OrderPlaced --version 3 --category order`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -52,6 +54,7 @@ The exit status is 0 if all events are valid, and 1 otherwise.`,
 		},
 	}
 	o.add(cmd.Flags())
+	addAccept(cmd.Flags(), &o.accepted)
 	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
 	return cmd
 }
@@ -108,10 +111,8 @@ func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema,
 	if err != nil {
 		return err
 	}
-	defer s.watchEffects(next)()
 	if events == 0 {
 		fmt.Fprintf(s.err, "firn: no events were checked: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
-		s.noteUnmatched(schema.Filter())
 	}
 	err = s.print.Object(
 		output.Bool("ok", failed == 0), output.Text("schema", next.Name), output.Number("events", events), output.Number("failed", failed),
@@ -120,5 +121,5 @@ func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema,
 	if err == nil && failed > 0 {
 		err = fmt.Errorf("the schema would refuse %d of %s", failed, plural(events, "event"))
 	}
-	return err
+	return s.endCheck(next, o.accepted, err)
 }

@@ -16,7 +16,7 @@ import (
 
 func newTestCommand(c *console) *cobra.Command {
 	var only string
-	var strict failOnWarning
+	var accepted deploy.Acceptance
 	cmd := &cobra.Command{
 		Use:   "test DIR",
 		Short: "Test the definitions in a directory, without a server",
@@ -34,8 +34,8 @@ queries in .sql files must be valid.
 Notes on standard error point out likely mistakes that the schemas or the tests' events
 reveal, such as a misspelt field or type.
 
-The exit status is 0 if all tests pass, 1 if a test fails, and 2 if a file is invalid or
-there are no tests.`,
+The exit status is 1 if a test fails or a likely mistake is not accepted, and 2 if a file
+is invalid or there are no tests.`,
 		Example: `  firn test firn
   firn test firn --run refund`,
 		Args: cmdline.Args("DIR"),
@@ -61,7 +61,7 @@ there are no tests.`,
 				return usage("--run %q matches no test name", only)
 			}
 			return c.local(cmd, func(s *session) error {
-				err := runTests(s, set, selected, queries, strict)
+				err := runTests(s, set, selected, queries, accepted)
 				if len(tests) == 0 { // after the notes and the queries, which need no test
 					return usage("%s contains no tests; see firn docs guides/testing for an example", words[0])
 				}
@@ -70,11 +70,11 @@ there are no tests.`,
 		},
 	}
 	cmd.Flags().StringVar(&only, "run", "", "run only the tests whose name contains this text")
-	strict.addFlag(cmd)
+	addAccept(cmd.Flags(), &accepted)
 	return cmd
 }
 
-func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*namedquery.Query, strict failOnWarning) error {
+func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*namedquery.Query, accepted deploy.Acceptance) error {
 	const parallel = 12 // a test spends most of its time waiting for its node's election
 	results, err := scenario.Check(s.ctx, set, queries)
 	if err != nil {
@@ -107,7 +107,9 @@ func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*na
 	if s.printNotes(notes); failed > 0 {
 		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(results)), "test"))
 	}
-	return strict.check(notes)
+	review := accepted.Review(nil, notes)
+	s.printUnused(review)
+	return review.Err()
 }
 
 func (s *session) printTest(r *scenario.Result) error {

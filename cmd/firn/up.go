@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/shop"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/internal/restore/target"
@@ -33,6 +34,7 @@ type upOptions struct {
 	watch bool
 	types string // the module to generate; "": none
 
+	accepted    deploy.Acceptance
 	stopOnEOF   bool
 	testClock   bool
 	example     bool
@@ -62,10 +64,10 @@ each node, with its addresses.
 
 With --apply, the definitions in DIR are deployed as by firn apply, before the cluster is
 reported as ready. The plan goes to standard error. With --watch, each save is deployed
-too, and an error in a file does not stop the cluster. A harmful change requires
-confirmation on a terminal, except with --temp. If the store has users, pass
---token-file; contexts and the environment do not apply. With --types, each deployment
-first writes a module, like firn types.
+too, and an error in a file does not stop the cluster. A harmful effect or a likely
+mistake requires --accept, or confirmation on a terminal; with --temp, harmful effects
+pass. If the store has users, pass --token-file; contexts and the environment do not
+apply. With --types, each deployment first writes a module, like firn types.
 
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, views, an upcaster, consumer groups, deadlines, and a stuck order.
@@ -131,6 +133,7 @@ the test is killed.`,
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
 	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
 	flags.AddDirectory(f, &o.apply, "apply", "", "deploy the definitions in this directory at the start, like firn apply")
+	addAccept(f, &o.accepted)
 	f.BoolVar(&o.watch, "watch", false, "with --apply: deploy again whenever a file is saved")
 	f.StringVar(&o.types, "types", "", "with --apply: also write the generated types to this .ts or .py file, like firn types")
 	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, such as a pipe from a parent process that has ended")
@@ -153,6 +156,8 @@ func (o *upOptions) check(dirGiven bool) error {
 		return usage("--kurrentdb-port %d is out of range; use 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
 	case o.temp && dirGiven:
 		return usage("--temp cannot be combined with --dir; use --dir to keep the data, or --temp to discard it")
+	case o.accepted.Names != nil && o.apply == "":
+		return usage("--accept requires --apply")
 	case o.watch && o.apply == "":
 		return usage("--watch requires --apply, the directory of definitions to watch")
 	case o.types != "" && o.apply == "":

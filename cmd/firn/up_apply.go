@@ -15,7 +15,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/dirwatch"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/shell"
 )
 
 // upDeployer deploys the files of --apply to the cluster that firn up has started.
@@ -93,7 +92,7 @@ func (d *upDeployer) console() *console {
 func (d *upDeployer) deploy(ctx context.Context) error {
 	c := d.console()
 	o := applyOptions{decide: d.decide, brief: d.previous != nil}
-	o.yes, o.examples = d.options.temp, examplesFor(c.terminalOut)
+	o.accepted, o.examples = d.options.accepted, examplesFor(c.terminalOut)
 	set, err := d.load(c, &o)
 	if err != nil {
 		return err
@@ -152,9 +151,12 @@ func (d *upDeployer) writeTypes(ctx context.Context, c *console) error {
 }
 
 // decide returns nil if a plan is to be applied.
-func (d *upDeployer) decide(s *session, plan *deploy.Plan) error {
-	if plan.Harms() > 0 && !d.options.temp {
-		if err := d.confirm(s, plural(plan.Harms(), "harmful effect")); err != nil {
+func (d *upDeployer) decide(s *session, review deploy.Review) error {
+	if d.options.temp { // its data is disposable
+		review.Harms = nil
+	}
+	if review.Err() != nil {
+		if err := d.confirm(s, review); err != nil {
 			return err
 		}
 	}
@@ -164,25 +166,17 @@ func (d *upDeployer) decide(s *session, plan *deploy.Plan) error {
 	return nil
 }
 
-func (d *upDeployer) confirm(s *session, harms string) error {
+func (d *upDeployer) confirm(s *session, review deploy.Review) error {
 	if d.terminal != nil {
 		s.patience.Rest()
 		defer s.patience.Moved()
 		d.up.flushLog() // which has the plan
 		err := d.untilSave(s, func(s *session) error {
-			return d.terminal.ask(s.ctx, s.err, "The plan has "+harms+", marked with !. Apply it?")
+			return d.terminal.ask(s.ctx, s.err, "The plan has "+review.String()+". Apply it?")
 		})
 		if !errors.Is(err, errDeclined) {
 			return err
 		}
 	}
-	words := []string{"apply", d.options.apply, "--yes", "--addr", d.addr}
-	if file := d.up.tokens.file; file != "" {
-		words = append(words, "--token-file", file)
-	}
-	how := "accept it"
-	if d.watcher == nil {
-		how = "start firn up without --apply, and accept it"
-	}
-	return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or %s with: %s", harms, how, shell.Command(words))
+	return fmt.Errorf("%w to firn up", review.Err())
 }

@@ -53,7 +53,7 @@ func newUpcasterCreateCommand(c *console) *cobra.Command {
 			return c.connected(cmd, func(s *session) error { return s.create(&d, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), firn.UpcasterDefinition, "any")
 	o.addForce(cmd.Flags())
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -19,7 +20,7 @@ type upcasterCheckOptions struct {
 	path     string
 	failures int
 	samples  int
-	strict   failOnWarning
+	accepted deploy.Acceptance
 }
 
 func newUpcasterCheckCommand(c *console) *cobra.Command {
@@ -43,7 +44,8 @@ Rules for personal fields are tested too. Each event is erased in memory, then p
 the upcaster steps, schemas, folds and views. An error that occurs only after this
 erasure also counts as a failure.
 
-The exit status is 0 if nothing fails, and 1 otherwise.`,
+The exit status is 1 if anything fails, or if a deployment would stop at a harmful
+effect or a likely mistake.`,
 		Example: `  firn upcaster check order-shape.yaml --sample 2`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -64,7 +66,7 @@ The exit status is 0 if nothing fails, and 1 otherwise.`,
 	}
 	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
 	cmd.Flags().IntVar(&o.samples, "sample", 0, "number of events to show before and after upcasting, for each type and version that changes")
-	o.strict.addFlag(cmd)
+	addAccept(cmd.Flags(), &o.accepted)
 	return cmd
 }
 
@@ -85,12 +87,9 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	if o.samples == 0 {
 		report.Samples = nil
 	}
-	defer s.watchEffects(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source})()
-	defer s.noteUpcasterDependents(u.Name, source)
-	if err := s.upcasterReport(u, report); err != nil {
-		return err
-	}
-	return o.strict.check(report.Notes)
+	err = s.upcasterReport(u, report)
+	s.noteUpcasterDependents(u.Name, source)
+	return s.endCheck(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source}, o.accepted, err)
 }
 
 func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterReport) error {
@@ -113,7 +112,6 @@ func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterRepor
 		}
 		err = s.print.W.Flush()
 	}
-	s.printNotes(r.Notes)
 	if err == nil && r.Failed > 0 {
 		err = fmt.Errorf("%d of %s cannot be upcast to the current schema", r.Failed, plural(r.Events, "event"))
 	}

@@ -70,7 +70,7 @@ func newViewCreateCommand(c *console) *cobra.Command {
 			return wait.after(c, cmd, d.name, func(s *session) error { return s.create(&d, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "any")
+	o.add(cmd.Flags(), firn.ViewDefinition, "any")
 	wait.add(cmd.Flags())
 	return cmd
 }
@@ -121,7 +121,7 @@ the current definition. Versions that only rebuilt the view are skipped.
 			return wait.after(c, cmd, d.name, func(s *session) error { return s.rollbackView(&d, version, &o) })
 		},
 	}
-	o.add(cmd.Flags(), "the current version when the command starts")
+	o.add(cmd.Flags(), firn.ViewDefinition, "the current version when the command starts")
 	wait.add(cmd.Flags())
 	return cmd
 }

@@ -4,26 +4,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 )
-
-// failOnWarning is the flag by which notes on likely mistakes in definitions change the exit status.
-type failOnWarning bool
-
-func (f *failOnWarning) addFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar((*bool)(f), "fail-on-warning", false, "exit with status 1 if there is a note on a likely mistake in a definition")
-}
-
-func (f failOnWarning) check(notes []string) error {
-	if !f || len(notes) == 0 {
-		return nil
-	}
-	return fmt.Errorf("--fail-on-warning found %s", plural(uint64(len(notes)), "likely mistake"))
-}
 
 // noteUnmatched prints the notes that a plan has on a filter. A failure does not fail the command.
 func (s *session) noteUnmatched(filter dryrun.Filter) {

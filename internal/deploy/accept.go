@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/spelling"
 )
@@ -30,7 +31,7 @@ func (p *Plan) Fingerprint() string {
 	}
 	basis := p.basis()
 	var parts []string
-	for _, name := range p.names() {
+	for _, name := range (Acceptance{}).Review(p.Findings, p.Warnings).Names() {
 		parts = append(parts, hashOfName(basis, name))
 	}
 	slices.Sort(parts)
@@ -61,19 +62,6 @@ func hashOfName(basis, name string) string {
 	return fmt.Sprintf("%x", sum[:3])
 }
 
-// names returns those of the harmful findings and of the likely mistakes.
-func (p *Plan) names() (all []string) {
-	for i := range p.Findings {
-		if f := &p.Findings[i]; f.Harmful {
-			all = append(all, f.AcceptName())
-		}
-	}
-	for _, note := range p.Warnings {
-		all = append(all, dryrun.NoteName(note))
-	}
-	return all
-}
-
 // Acceptance is what a pipeline has accepted in advance.
 type Acceptance struct {
 	Names       []string
@@ -85,26 +73,42 @@ type Review struct {
 	Harms, Warnings []string // by name, one for each finding or note
 	Unused          []string // a message for each accepted name that the plan does not have
 	IsOtherPlan     bool     // the fingerprint is for other changes, or other definitions in force
+
+	fingerprint string // that was accepted
+	rollsBack   bool   // one of the harms advises against a rollback
 }
 
 // Review compares the plan with what is accepted. A plan without changes fits any fingerprint, so that a
 // run can be repeated.
-func (p *Plan) Review(a Acceptance) (r Review) {
+func (p *Plan) Review(a Acceptance) Review {
 	basis, reviewed := p.basis(), strings.Split(a.Fingerprint, "-")
-	r.IsOtherPlan = a.Fingerprint != "" && len(p.Changes) > 0 && reviewed[0] != basis
-	used := p.names()
-	accepts := func(name string) bool {
+	r := a.review(p.Findings, p.Warnings, func(name string) bool {
 		return slices.Contains(a.Names, name) || reviewed[0] == basis && slices.Contains(reviewed[1:], hashOfName(basis, name))
-	}
-	for i := range p.Findings {
-		f := &p.Findings[i]
-		used = append(used, f.CoveredBy()...)
-		if f.Harmful && !accepts(f.AcceptName()) && !slices.ContainsFunc(f.CoveredBy(), accepts) {
-			r.Harms = append(r.Harms, f.AcceptName())
+	})
+	r.fingerprint, r.IsOtherPlan = a.Fingerprint, a.Fingerprint != "" && len(p.Changes) > 0 && reviewed[0] != basis
+	return r
+}
+
+// Review compares some findings and likely mistakes with the accepted names.
+func (a Acceptance) Review(findings []dryrun.Finding, warnings []string) Review {
+	return a.review(findings, warnings, func(name string) bool { return slices.Contains(a.Names, name) })
+}
+
+func (a Acceptance) review(findings []dryrun.Finding, warnings []string, accepts func(name string) bool) (r Review) {
+	var used []string
+	for i := range findings {
+		f := &findings[i]
+		if !f.Harmful {
+			continue
+		}
+		names := append(f.CoveredBy(), f.AcceptName())
+		if used = append(used, names...); !slices.ContainsFunc(names, accepts) {
+			r.Harms, r.rollsBack = append(r.Harms, f.AcceptName()), r.rollsBack || f.Kind == dryrun.Rollback
 		}
 	}
-	for _, note := range p.Warnings {
-		if name := dryrun.NoteName(note); !accepts(name) {
+	for _, note := range warnings {
+		name := dryrun.NoteName(note)
+		if used = append(used, name); !accepts(name) {
 			r.Warnings = append(r.Warnings, name)
 		}
 	}
@@ -113,11 +117,43 @@ func (p *Plan) Review(a Acceptance) (r Review) {
 			continue
 		}
 		message := fmt.Sprintf("--accept %q names nothing in this plan; ", name)
-		if near := spelling.Nearest(name, slices.Concat(r.Harms, r.Warnings)); near != "" {
+		if near := spelling.Nearest(name, r.Names()); near != "" {
 			r.Unused = append(r.Unused, fmt.Sprintf("%sdid you mean %s?", message, near))
 		} else {
 			r.Unused = append(r.Unused, message+"remove it, or it may accept a later change")
 		}
 	}
 	return r
+}
+
+// Names returns those that would accept the rest.
+func (r Review) Names() []string { return slices.Compact(slices.Concat(r.Harms, r.Warnings)) }
+
+// String counts what is open, as in "1 harmful effect and 2 likely mistakes".
+func (r Review) String() string {
+	var parts []string
+	if n := uint64(len(r.Harms)); n > 0 {
+		parts = append(parts, dryrun.Count(n, "harmful effect"))
+	}
+	if n := uint64(len(r.Warnings)); n > 0 {
+		parts = append(parts, dryrun.Count(n, "likely mistake"))
+	}
+	return strings.Join(parts, " and ")
+}
+
+// Err is the rule for every deployment: it is nil only if each harmful finding and likely mistake is accepted.
+func (r Review) Err() error {
+	const again = "nothing was changed. Review the plan of a new dry run"
+	advice := "Correct the definitions"
+	switch {
+	case r.IsOtherPlan:
+		return firn.Errorf(firn.ErrConflict, "--plan %s was made from other files, or under other definitions in force; %s", r.fingerprint, again)
+	case len(r.Names()) == 0:
+		return nil
+	case r.fingerprint != "":
+		return fmt.Errorf("the reviewed plan did not have %s; %s", strings.Join(r.Names(), ", "), again)
+	case r.rollsBack:
+		advice = "After this rollback, readers could misread events, so change the definitions as the plan says"
+	}
+	return fmt.Errorf("found %s; nothing was changed. %s, or if this is intended, add --accept %s", r, advice, strings.Join(r.Names(), " --accept "))
 }

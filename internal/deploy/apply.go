@@ -47,9 +47,13 @@ func (p *Plan) CheckRights() error {
 	return nil
 }
 
-// Apply makes the changes. Definitions and groups switch together, and only if they are still those that
-// the plan has seen; it returns that position, or 0 if none changes. Roles and limits follow one by one.
-func (p *Plan) Apply(ctx context.Context, store Target) (switched firn.Position, err error) {
+// Apply makes the changes, unless [Review.Err] stops them. Definitions and groups switch together, and only
+// if they are still those that the plan has seen; it returns that position, or 0 if none changes. Roles and
+// limits follow one by one.
+func (p *Plan) Apply(ctx context.Context, store Target, a Acceptance) (switched firn.Position, err error) {
+	if err := p.Review(a).Err(); err != nil {
+		return 0, err
+	}
 	if err := p.CheckRights(); err != nil {
 		return 0, err
 	}

@@ -3,7 +3,7 @@
 //
 //	set, err := deploy.Load(files, parsers)       // each file by itself
 //	plan, err := deploy.NewPlan(ctx, db, set, o)  // the differences, and their effect on stored events
-//	position, err := plan.Apply(ctx, db)
+//	position, err := plan.Apply(ctx, db, accepted)
 //
 // Files and the store's contents are both read into an [Item]. Two items are equal if their texts are,
 // so one comparison serves the plan, its diff and [Export].

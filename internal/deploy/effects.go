@@ -16,7 +16,7 @@ import (
 
 // Options say how effects are computed.
 type Options struct {
-	All       bool // read every event, not a sample
+	Sample    bool // read only some events of a large category
 	Examples  int  // the most for one finding; with none, no finding has a stored value
 	NodesDown []string
 	Workers   int  // 0: enough for all cores
@@ -30,7 +30,8 @@ type Options struct {
 	// Working is [dryrun.Change.Working].
 	Working func(subject string) (progress func(done, total uint64))
 
-	quick bool // see [Previewer]
+	// Check is [dryrun.Change.Check]. Notes then show stored values, even without examples.
+	Check bool
 }
 
 // readersPerCore keeps the cores busy while reads of single streams are on their way.
@@ -67,14 +68,14 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {
 	return &dryrun.Change{
 		InForce: t.state.definitions(Kind.isDefinition), Next: next,
-		All: o.All, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
+		All: !o.Sample, Check: o.Check, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
 	}
 }
 
 func (t Trial) options(o *Options) dryrun.Options {
 	return dryrun.Options{
 		Now: time.Now().Add(o.ClockAhead), Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
-		Failures: failuresCompared, Samples: o.Examples, NoValues: o.Examples == 0, MayRead: t.state.mayRead, ParseView: t.parsers.View,
+		Failures: failuresCompared, Samples: o.Examples, NoValues: o.Examples == 0 && !o.Check, MayRead: t.state.mayRead, ParseView: t.parsers.View,
 	}
 }
 
@@ -95,7 +96,7 @@ func neededSnapshots(store Store) func(context.Context) iter.Seq2[firn.Snapshot,
 
 func addRefusedSchedules(ctx context.Context, store Store, effects *dryrun.Effects, schema *dryrun.Schema, o *Options) error {
 	f := dryrun.Finding{Kind: dryrun.Schedules, Subject: "schema " + schema.Name}
-	refused, err := dependents.Refused(ctx, store, schema, o.All)
+	refused, err := dependents.Refused(ctx, store, schema, !o.Sample)
 	switch {
 	case errors.Is(err, firn.ErrForbidden):
 		f.Kind, f.Harmful, f.Text = dryrun.Unchecked, true, "pending schedules may fail, and this user may not see them"

@@ -50,21 +50,22 @@ func selectsType(g *firn.Group, typ string) bool {
 	}))
 }
 
-// checkRenames finds the groups that select a type only by a name that the change replaces.
-func (p *Plan) checkRenames() {
-	known := renames(p.state.items)
-	for _, r := range renames(p.after) {
+// missedRenames finds the groups that select a type only by a name that the change replaces.
+func missedRenames(before, after []*Item) (all []dryrun.Finding) {
+	known := renames(before)
+	for _, r := range renames(after) {
 		if slices.Contains(known, r) {
 			continue
 		}
 		known = append(known, r)
-		for _, item := range p.after {
+		for _, item := range after {
 			g := &item.group
 			mayFollow := r.Category == "" || categoryOf(g) == "" || categoryOf(g) == r.Category
 			if item.Kind == Group && mayFollow && selectsType(g, r.From) && !selectsType(g, r.To) {
 				text := fmt.Sprintf("it selects %s, and would miss the events that are appended as %s; add that type", r.From, r.To)
-				p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Progress, Subject: item.String(), Harmful: true, Text: text})
+				all = append(all, dryrun.Finding{Kind: dryrun.Progress, Subject: item.String(), Harmful: true, Text: text})
 			}
 		}
 	}
+	return all
 }

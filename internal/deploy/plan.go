@@ -38,11 +38,6 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 		return p, err
 	}
 	if len(p.Changes) == 0 {
-		if t := (Trial{s, p.parsers}); o.All {
-			if p.Findings, err = dryrun.Totals(ctx, store, t.change(store, nil, &o), t.options(&o)); err != nil {
-				return p, err
-			}
-		}
 		return p, p.findWarnings(ctx, store)
 	}
 	if d := p.deployment(); d != nil && s.may(firn.RightDefine, "") {
@@ -109,7 +104,7 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 	if err := p.checkUpcasters(ctx, store); err != nil {
 		return err
 	}
-	p.checkRenames()
+	p.Findings = append(p.Findings, missedRenames(p.state.items, p.after)...)
 	for _, c := range p.Changes {
 		var err error
 		switch c.Kind {

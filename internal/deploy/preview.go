@@ -16,14 +16,18 @@ import (
 type Preview struct {
 	Findings []dryrun.Finding
 	Notes    []string
-	Undo     string // a sentence; "": nothing changes, or it is not known
-	Version  uint64 // of the definition that is changed
+	Warnings []string // the likely mistakes in a definition
+	Undo     string   // a sentence; "": nothing changes, or it is not known
+	Version  uint64   // of the definition that is changed
 
 	// Refusal is why the store would refuse the change, as far as that is known. It is for a dry run.
 	// A real change leaves the decision to the store.
 	Refusal error
 
 	Protected bool // a fold is the reason for Refusal, so nothing else was computed
+
+	isDeployment bool              // it is of a fold, view, upcaster or schema
+	inForce      []firn.Definition // those of these classes that it has seen
 }
 
 // PreviewStore is what a [Previewer] reads.
@@ -41,7 +45,7 @@ type Previewer struct {
 	Parsers Parsers
 	Options Options
 	Now     time.Time
-	Timeout time.Duration // for each of the few steps of a preview
+	Timeout time.Duration // for each of the few steps of a preview, except the comparison of definitions
 	Quick   bool          // nobody decides by the preview, so it must not hold up the change
 }
 
@@ -81,6 +85,14 @@ func (p *Preview) expect(e firn.Expectation, subject string, exists bool, number
 	case exists && e != firn.Exists && e != firn.At(firn.Revision(number)):
 		p.refuse(firn.ErrConflict, "%s: expected %s, but it is at %d", subject, e, number)
 	}
+}
+
+// Review is like [Plan.Review]. Only the change of a fold, view, upcaster or schema needs to be accepted.
+func (p *Preview) Review(a Acceptance) Review {
+	if !p.isDeployment {
+		return Review{}
+	}
+	return a.Review(p.Findings, p.Warnings)
 }
 
 // Harmful reports whether any finding is.

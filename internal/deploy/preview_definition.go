@@ -43,9 +43,10 @@ func (v *Previewer) Define(ctx context.Context, next firn.Definition, expect fir
 		v.step(ctx, p, "schedules and groups", func(ctx context.Context) error { return v.compareAccess(ctx, p, next) })
 		return p
 	}
-	sampling := *v
-	sampling.Timeout += dryrun.SamplingLasts
-	sampling.step(ctx, p, subject, func(ctx context.Context) error { return v.compareDefinition(ctx, p, &before, &next) })
+	p.isDeployment = true
+	if err := v.compareDefinition(ctx, p, &before, &next); err != nil {
+		p.add(dryrun.Unknown(subject, err))
+	}
 	if next.Class == firn.UpcasterDefinition {
 		v.step(ctx, p, "schedules and groups", func(ctx context.Context) error {
 			notes, err := v.UpcasterDependents(ctx, next)
@@ -76,6 +77,16 @@ func (v *Previewer) Validate(ctx context.Context, p *Preview, next firn.Definiti
 		_, err = v.Store.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{next}, DryRun: true})
 	}
 	p.Refusal = err
+}
+
+// IsStale reports whether a fold, view, upcaster or schema has changed since the preview of one was made.
+func (v *Previewer) IsStale(ctx context.Context, p *Preview) (bool, error) {
+	if !p.isDeployment {
+		return false, nil
+	}
+	t, err := NewTrial(ctx, v.Store, v.Parsers)
+	isSame := func(a, b firn.Definition) bool { return a.Position == b.Position }
+	return err == nil && !slices.EqualFunc(t.state.definitions(Kind.isDefinition), p.inForce, isSame), err
 }
 
 func (p *Preview) noteManaged(versions []firn.Definition) {
@@ -118,7 +129,7 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 		return err
 	}
 	o, inForce, texts := v.Options, t.state.definitions(Kind.isDefinition), []firn.Definition{*next}
-	o.quick, o.ClockAhead = v.Quick, time.Until(v.Now)
+	p.inForce, o.ClockAhead = inForce, time.Until(v.Now)
 	effects, err := t.Effects(ctx, v.Store, texts, o)
 	if err != nil {
 		p.add(Weakenings(inForce, texts)...)
@@ -126,6 +137,14 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 	}
 	p.add(weakenings(inForce, texts, effects.Evidence)...)
 	p.addEffects(effects)
+	p.Warnings = effects.Warnings
+	if next.Class == firn.UpcasterDefinition {
+		groups, err := readItems(ctx, v.Store, Group)
+		if err != nil && !errors.Is(err, firn.ErrForbidden) {
+			return err
+		}
+		p.add(missedRenames(t.state.items, append(groups, &Item{Kind: Upcaster, source: next.Source}))...)
+	}
 	if isDelete := len(next.Source) == 0 && len(before.Source) > 0; isDelete && next.Class != firn.UpcasterDefinition {
 		return v.countDeleted(ctx, p, t, before)
 	}
@@ -135,16 +154,17 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 	return nil
 }
 
-// countDeleted counts what a fold, view or schema has, by planning to create it.
+// countDeleted counts what a fold, view or schema has, by planning to create it. To lose that is the purpose
+// of the change, so it is no harm.
 func (v *Previewer) countDeleted(ctx context.Context, p *Preview, t Trial, d *firn.Definition) error {
 	subject := subjectOf(d)
 	t.state.items = slices.DeleteFunc(t.state.items, func(i *Item) bool { return i.String() == subject })
-	created, err := t.Effects(ctx, v.Store, []firn.Definition{*d}, Options{})
+	created, err := t.Effects(ctx, v.Store, []firn.Definition{*d}, Options{Sample: true})
 	if err != nil {
 		return err
 	}
 	for _, f := range created.Findings {
-		counted := dryrun.Finding{Kind: f.Kind, Subject: subject, Harmful: f.Total > 0, Total: f.Total, Changed: f.Total, Sampled: f.Sampled}
+		counted := dryrun.Finding{Kind: f.Kind, Subject: subject, Total: f.Total, Changed: f.Total, Sampled: f.Sampled}
 		switch {
 		case f.Subject != subject:
 			continue
@@ -153,10 +173,8 @@ func (v *Previewer) countDeleted(ctx context.Context, p *Preview, t Trial, d *fi
 		case f.Kind == dryrun.Rows:
 			counted.Text = dryrun.Count(f.Total, "row") + " can no longer be queried"
 		case f.Kind == dryrun.Misfits:
-			counted.Harmful, counted.Changed = false, 0
+			counted.Changed = 0
 			counted.Text = "it no longer validates new events; it changes 0 of " + dryrun.Count(f.Total, "stored event")
-		case f.Kind == dryrun.Unchecked:
-			counted = f
 		default:
 			continue
 		}

@@ -1,14 +1,12 @@
 package deploy
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dependents"
@@ -17,28 +15,18 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// quickRollbackLasts limits the search when nobody decides by its result.
-const quickRollbackLasts = 5 * time.Second
-
-var errRollbackLate = errors.New("the search timed out; --dry-run and --confirm wait for it to finish")
-
 // addRollbacks adds a finding for each removal of steps that leaves events in a newer shape.
 func (t Trial) addRollbacks(ctx context.Context, store Store, effects *dryrun.Effects, change *dryrun.Change, o *Options) error {
 	checks, err := dryrun.RollbackChecks(change, t.options(o))
 	if err != nil {
 		return err
 	}
-	if o.quick {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, quickRollbackLasts, errRollbackLate)
-		defer cancel()
-	}
 	for _, c := range checks {
-		switch err := t.checkRollback(ctx, store, c, o.All); {
+		switch err := t.checkRollback(ctx, store, c, !o.Sample); {
 		case errors.Is(err, context.Canceled):
 			return err
 		case err != nil:
-			c.Fail(cmp.Or(context.Cause(ctx), err))
+			c.Fail(err)
 		case !c.HasNew() && !t.state.seesAllSchedules():
 			effects.Notes = append(effects.Notes, fmt.Sprintf("category %s: the rollback %s was not checked against pending schedules "+
 				"that also write to streams that this user may not read", c.Category(), c.Rollback))
@@ -71,7 +59,7 @@ func (t Trial) checkRollback(ctx context.Context, store Store, c *dryrun.Rollbac
 	case !t.state.seesAllSchedules() && !t.state.may(firn.RightDefine, ""):
 		return errors.New("this user may not see all pending schedules; that needs the define permission")
 	case scheduled.Unchecked > 0:
-		return fmt.Errorf("the plan skipped %s; firn apply --all checks all of them", dryrun.Count(scheduled.Unchecked, "schedule"))
+		return fmt.Errorf("the sample skipped %s", dryrun.Count(scheduled.Unchecked, "schedule"))
 	}
 	return scheduleErr
 }
@@ -145,9 +133,4 @@ func countNames(item *Item, isCurrent map[string]bool) (former, current int) {
 		}
 	}
 	return former, current
-}
-
-// RollsBack reports whether the plan advises against a rollback.
-func (p *Plan) RollsBack() bool {
-	return slices.ContainsFunc(p.Findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Rollback })
 }

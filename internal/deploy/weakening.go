@@ -53,11 +53,6 @@ func weakenings(inForce, next []firn.Definition, evidence map[string]*dryrun.Evi
 	return all
 }
 
-// NeedsConsent reports whether a change with these findings may take a protection from a fold.
-func NeedsConsent(findings []dryrun.Finding) bool {
-	return slices.ContainsFunc(findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Protection && f.Harmful })
-}
-
 // Weakens reports whether a change with these findings needs [firn.DefineOptions].Weaken. A node reads no
 // events for that, so it asks for it also where the findings show that the protection stays.
 func Weakens(findings []dryrun.Finding) bool {

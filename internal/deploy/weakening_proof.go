@@ -34,7 +34,7 @@ func (p *proof) unless(stays bool, lost []string, text string) []string {
 		p.isUsed = true
 		return lost
 	case p.Evidence != nil && !p.Whole:
-		text += "; a sample cannot show that the states stay the same, but firn apply --all may"
+		text += "; a sample cannot show that the states stay the same"
 	}
 	return append(lost, text)
 }

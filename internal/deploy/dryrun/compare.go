@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -18,7 +19,8 @@ type Change struct {
 	InForce []firn.Definition
 	Next    []firn.Definition // an empty source deletes
 
-	All bool // read every event, not a sample
+	All   bool // read every event, not a sample
+	Check bool // find the notes and totals of Next, even where it is in force
 
 	// Needed yields the snapshots that cover hidden events. Their State is not used.
 	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
@@ -161,13 +163,31 @@ func newSide(all []firn.Definition, o Options) (s side, err error) {
 	return s, err
 }
 
-// changes reports whether the text or the numbers of a definition change.
+// changes reports whether the text or the numbers of a definition change. Comments and layout do not count.
 func (c *comparison) changes(class firn.DefinitionClass, name string) bool {
 	return slices.ContainsFunc(c.Next, func(next firn.Definition) bool {
 		return next.Class == class && next.Name == name && !slices.ContainsFunc(c.InForce, func(d firn.Definition) bool {
-			return d.Class == class && d.Name == name && bytes.Equal(d.Source, next.Source) && (next.Numbers == "" || next.Numbers == d.Numbers)
+			return !c.Check && d.Class == class && d.Name == name && saysTheSame(d.Source, next.Source) && (next.Numbers == "" || next.Numbers == d.Numbers)
 		})
 	})
+}
+
+// changesAny reports whether some definition of a class changes.
+func (c *comparison) changesAny(class firn.DefinitionClass) bool {
+	return slices.ContainsFunc(c.Next, func(d firn.Definition) bool { return d.Class == class && c.changes(class, d.Name) })
+}
+
+func saysTheSame(a, b []byte) bool {
+	if bytes.Equal(a, b) {
+		return true
+	}
+	x, errX := strictyaml.Document(a, "definition")
+	y, errY := strictyaml.Document(b, "definition")
+	return errX == nil && errY == nil && sameNode(x, y)
+}
+
+func sameNode(x, y *strictyaml.Node) bool {
+	return x.Kind == y.Kind && x.Tag == y.Tag && x.Value == y.Value && slices.EqualFunc(x.Content, y.Content, sameNode)
 }
 
 func (c *comparison) findChanged() {
@@ -341,6 +361,9 @@ func (c *comparison) types(followers []*Follower) (all []string) {
 	return slices.Compact(all)
 }
 
+// progressEvery is in events. A small change shows no progress.
+const progressEvery = 1024
+
 // progress returns the function that shows how far the reads for a subject have come.
 func (c *comparison) progress(subject string) func(done, total uint64) {
 	if c.Working == nil || c.sample != nil {
@@ -354,7 +377,6 @@ func (c *comparison) eachEvent(ctx context.Context, subject string, q firn.Query
 	if c.Head == 0 {
 		return nil
 	}
-	const progressEvery = 1024
 	progress, n := c.progress(subject), 0
 	q.Raw = true
 	for e, err := range c.events.Read(ctx, c.query(q)) {

@@ -51,17 +51,6 @@ func (s *constraintSearch) addAmounts(ctx context.Context, end *streamEnd) (prob
 	return problem, nil
 }
 
-// Totals returns the total of each conserved quantity, for a change that reads every event and changes nothing.
-func Totals(ctx context.Context, store Events, change *Change, o Options) ([]Finding, error) {
-	c, err := newComparison(change, o)
-	if err != nil {
-		return nil, err
-	}
-	c.store, c.events = store, store
-	err = c.findTotals(ctx)
-	return c.Findings, err
-}
-
 // findTotals adds up each quantity that the change concerns, over all folds that name it afterwards.
 func (c *comparison) findTotals(ctx context.Context) error {
 	folds := map[string][]*snapshot.Declared{}
@@ -72,7 +61,7 @@ func (c *comparison) findTotals(ctx context.Context) error {
 	}
 	for _, quantity := range slices.Sorted(maps.Keys(folds)) {
 		concerns, mayMove := c.concernsQuantity(quantity)
-		if !concerns && len(c.Next) > 0 {
+		if !concerns {
 			continue
 		}
 		hasStreams, err := c.mayHaveStreams(ctx, folds[quantity]...)
@@ -81,7 +70,7 @@ func (c *comparison) findTotals(ctx context.Context) error {
 			return err
 		case !hasStreams:
 		case !c.All:
-			c.Notes = append(c.Notes, "firn apply --all shows the total of "+firn.ConservedConstraint.Describe(quantity))
+			c.Notes = append(c.Notes, "a sample cannot show the total of "+firn.ConservedConstraint.Describe(quantity))
 		default:
 			f, isZero, err := c.totalOf(ctx, quantity, folds[quantity])
 			if err != nil {

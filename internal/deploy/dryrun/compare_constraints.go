@@ -29,6 +29,8 @@ type constraintSearch struct {
 	isNew     map[string]bool // by constraint
 	asBefore  bool            // the other constraints give the results that they gave before the change
 
+	counted func() // is called for each event
+
 	mu        sync.Mutex
 	total     uint64
 	broken    map[string]*streamCount // by constraint
@@ -118,10 +120,13 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 }
 
 // run looks at the sampled streams, and at those that the list of streams shows to be special.
-func (s *constraintSearch) run(ctx context.Context) (sawAll bool, _ error) {
+func (s *constraintSearch) run(ctx context.Context) (sawAll bool, err error) {
+	if s.counted, err = s.countEvents(ctx, "the constraints of the fold "+s.fold.Name(), []string{s.prefix}); err != nil {
+		return false, err
+	}
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(s.Workers)
-	sawAll, err := s.eachListed(ctx, s.prefix, func(info firn.StreamInfo, isSampled bool) {
+	sawAll, err = s.eachListed(ctx, s.prefix, func(info firn.StreamInfo, isSampled bool) {
 		if isSpecial := hasRetention(&info) || info.Events <= uint64(info.Revision); !isSampled && !isSpecial {
 			return
 		}
@@ -240,6 +245,7 @@ func (s *constraintSearch) replay(ctx context.Context, r *checkedReplay, events 
 		if err != nil {
 			return err
 		}
+		s.counted()
 		e, err := s.after.shown(ctx, stored)
 		if err != nil {
 			return err

@@ -12,7 +12,7 @@ import (
 
 // comparePersonal finds what an erasure replaces before the change, and would leave afterwards.
 func (c *comparison) comparePersonal(ctx context.Context) error {
-	if !slices.ContainsFunc(c.Next, func(d firn.Definition) bool { return d.Class == firn.UpcasterDefinition }) {
+	if !c.changesAny(firn.UpcasterDefinition) {
 		return nil
 	}
 	lost := upcaster.LostParts(c.before.upcasters, c.after.upcasters)

@@ -26,6 +26,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		}
 		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
 		var changes Finding
+		var first firstFailure
 		var repaired uint64
 		var named, stepped bool // some event has a type whose steps change; a step applies to such an event
 		untagged := c.newLostTags(category)
@@ -44,6 +45,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 			switch f.Total++; {
 			case is.Fault != nil && was.Fault == nil:
 				f.Failed++
+				first.add(stored.Position, is.Fault)
 				c.example(&f, "%s: %s", nameOf(stored), clip(is.Fault.Error()))
 			case is.Fault == nil && was.Fault != nil:
 				repaired++
@@ -62,6 +64,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		if f.Text = changing(f.Changed, f.Total, "event") + "; " + doing(f.Failed, "fail"); repaired > 0 {
 			f.Text += "; " + doing(repaired, "no longer fail")
 		}
+		f.Text += first.describe(c.Samples > 0)
 		if c.Findings = append(c.Findings, f); named && !stepped && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps affect no stored data; check that their types, versions and paths match the events", f.Subject))
 		}

@@ -38,6 +38,9 @@ func (c *comparison) compareDefaultFolds() {
 		}
 		f := Finding{Kind: States, Subject: eventsOf(category), Text: "reading a state without naming a fold "}
 		f.Harmful = was != snapshot.Merge // few programs rely on merge
+		if isDeleted := c.after.folds[was.Name()] == nil; isDeleted && (is == nil || is == snapshot.Merge) {
+			f.Harmful = false // that is the purpose of the change
+		}
 		if is == nil {
 			f.Text += "would be refused, because several folds match: " + strings.Join(c.after.foldsOf(category), ", ")
 		} else {

@@ -168,7 +168,7 @@ func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Opt
 	names.left = viewNamesLast
 	notes, err := t.observer.notes(ctx, names)
 	if isLate {
-		notes = append(notes, fmt.Sprintf("the check for missing fields ran out of time after %s; firn apply --dry-run --all checks all events", Count(t.observer.events, "event")))
+		notes = append(notes, fmt.Sprintf("the check for missing fields ran out of time after %s; firn apply --dry-run checks all events", Count(t.observer.events, "event")))
 	}
 	return notes, err
 }

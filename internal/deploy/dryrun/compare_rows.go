@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -13,6 +14,10 @@ import (
 
 // compareRows computes a follower's rows before and after the change. before is nil for a new one.
 func (c *comparison) compareRows(ctx context.Context, before, after *Follower) error {
+	isInForce := c.Check && !c.recomputes(after)
+	if isInForce { // a check reports the failures that it has already
+		before = nil
+	}
 	prefixes, t := c.followed(after), c.newTally(before, after)
 	if c.recomputes(after) { // else only its text changes
 		t.past, t.evidence = c.newPastTally(before, after), newEvidence(before, after)
@@ -22,7 +27,7 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 		return err
 	}
 	sampled := c.sample.lacks(prefixes)
-	if c.recomputes(after) {
+	if c.recomputes(after) || isInForce {
 		c.Findings = append(c.Findings, t.findings(sampled)...)
 	}
 	if t.evidence != nil {
@@ -53,7 +58,10 @@ func (c *comparison) replayInto(ctx context.Context, t *tally, prefixes []string
 func (c *comparison) newTally(before, after *Follower) *tally {
 	w := c.observeFollower(after).observer
 	w.rows.watch(after, c.sample.lacks(after.Prefixes))
-	return &tally{before: before, after: after, observer: w, examples: exampleList{most: c.Samples}, fields: map[changeKind]map[string]bool{}}
+	return &tally{
+		before: before, after: after, observer: w, fields: map[changeKind]map[string]bool{},
+		examples: exampleList{most: c.Samples}, firstGain: exampleList{most: min(c.Samples, 1)},
+	}
 }
 
 // noteLostAnswers notes the kinds of queries that a view refuses only after the change. before may be nil.
@@ -68,28 +76,33 @@ func (c *comparison) noteLostAnswers(before, after *Follower) {
 // replay has the rows that some events leave on both sides.
 type replay struct {
 	*comparison
-	rows    [2]rows                   // before and after
-	unkeyed [2]map[firn.Position]*row // the events whose keys have failed
-
+	rows  [2]rows // before and after
 	tally *tally
 	pasts map[string]*rowPast // by key; a row of a view has none while its sides are the same
 }
 
-func (c *comparison) newReplay(t *tally) *replay {
-	r := &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}, t, map[string]*rowPast{}}
-	r.rows[1].observer, r.rows[1].isPartial = t.observer, map[string]bool{}
+func (c *comparison) newReplay(t *tally, part *partition) *replay {
+	r := &replay{c, [2]rows{newRows(t.before, part), newRows(t.after, part)}, t, map[string]*rowPast{}}
+	if part.isFirst() {
+		r.rows[1].observer = t.observer
+	}
 	return r
 }
 
 func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 	var shown [2]firn.Event // without a stream on a side that does not get it
+	var unkeyed [2]*row     // the failure of its keys
 	for i, s := range []side{r.before, r.after} {
 		r.rows[i].targets = nil
 		if f := r.rows[i].Follower; f == nil || !f.follows(stored.Stream) {
 			continue
 		}
-		if i == 1 && stored.Revision < r.hiddenBefore[stored.Stream] {
+		from := [2]firn.Revision{0, r.hiddenBefore[stored.Stream]}[i]
+		if stored.Revision < from {
 			continue
+		}
+		if err := r.rows[i].recall(ctx, stored, from, s.shown); err != nil {
+			return err
 		}
 		e, err := s.shown(ctx, *stored)
 		if err != nil {
@@ -100,9 +113,14 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 			return err
 		}
 		if len(failed) > 0 && failed[0].ofKeys {
-			failed[0].key, r.unkeyed[i][e.Position] = e.Stream, failed[0]
+			failed[0].key, unkeyed[i] = e.Stream, failed[0]
 		}
 		shown[i] = e.Event
+	}
+	if unkeyed[0] == nil && unkeyed[1] != nil { // only views with a key, which have one replay at a time
+		r.tally.addFailure(unkeyed[1])
+	} else if unkeyed[0] != nil && unkeyed[1] == nil {
+		r.tally.repaired++
 	}
 	if r.tally.past == nil {
 		return nil
@@ -159,43 +177,43 @@ func (r *replay) addTo(t *tally) error {
 	for key, p := range r.pasts {
 		t.past.add(key, p, r.rows[0].byKey[key], r.rows[1].byKey[key])
 	}
-	for position, w := range r.unkeyed[1] {
-		if r.unkeyed[0][position] == nil {
-			t.addFailure(w)
-		}
-	}
-	for position := range r.unkeyed[0] {
-		if r.unkeyed[1][position] == nil {
-			t.repaired++
-		}
-	}
 	return nil
 }
 
-// replayTogether keeps all rows in memory, because any event may belong to any of them.
+// replayTogether reads the events in the order of the log, because any event may belong to any row.
 func (c *comparison) replayTogether(ctx context.Context, t *tally, prefixes []string) error {
-	r, q := c.newReplay(t), firn.Query{All: true, StreamPrefixes: prefixes}
+	q := firn.Query{All: true, StreamPrefixes: prefixes}
 	if len(prefixes) == 1 {
 		q = prefixQuery(prefixes[0])
 	}
-	if err := c.eachEvent(ctx, t.after.String(), q, func(e *firn.Event) error { return r.apply(ctx, e) }); err != nil {
-		return err
-	}
-	return r.addTo(t)
+	return c.eachPartition(c.events, func(part *partition) error {
+		r, subject := c.newReplay(t, part), t.after.String()
+		if !part.isFirst() {
+			subject += fmt.Sprintf(" (%d%% of its rows are done)", 100*part.from/hashesEnd)
+		}
+		err := c.eachEvent(ctx, subject, q, func(e *firn.Event) error {
+			err := r.apply(ctx, e)
+			if part.fit(e, &r.rows[0], &r.rows[1]) {
+				maps.DeleteFunc(r.pasts, func(key string, _ *rowPast) bool { return !part.has(key) })
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return r.addTo(t)
+	})
 }
 
 // replayByStream keeps one row in memory for each worker.
 func (c *comparison) replayByStream(ctx context.Context, t *tally, prefixes []string) error {
 	var mu sync.Mutex
-	var done, total uint64
-	for i := 0; i < len(prefixes) && c.All; i++ {
-		if err := c.eachStream(ctx, c.events, prefixes[i], func(string) error { total++; return nil }); err != nil {
-			return err
-		}
+	progress, err := c.countEvents(ctx, t.after.String(), prefixes)
+	if err != nil {
+		return err
 	}
-	progress := c.progress(t.after.String())
 	replayStream := func(ctx context.Context, stream string) error {
-		r := c.newReplay(t)
+		r := c.newReplay(t, nil)
 		for e, err := range c.events.Read(ctx, c.query(firn.Query{Stream: stream, Raw: true})) {
 			if noevents.Is(err) {
 				return nil
@@ -206,11 +224,10 @@ func (c *comparison) replayByStream(ctx context.Context, t *tally, prefixes []st
 			if err != nil {
 				return err
 			}
+			progress()
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		done++
-		progress(done, max(done, total))
 		return r.addTo(t)
 	}
 	for _, prefix := range prefixes {

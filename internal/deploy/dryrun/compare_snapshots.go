@@ -12,9 +12,7 @@ import (
 // findLostSnapshots finds the states that would lose hidden events: only a snapshot has them, and the
 // change makes it unusable.
 func (c *comparison) findLostSnapshots(caller context.Context) error {
-	if !slices.ContainsFunc(c.Next, func(d firn.Definition) bool {
-		return d.Class == firn.FoldDefinition || d.Class == firn.UpcasterDefinition
-	}) {
+	if !c.changesAny(firn.FoldDefinition) && !c.changesAny(firn.UpcasterDefinition) {
 		return nil
 	}
 	ctx, deadline := caller, time.Now().Add(sampleLasts)
@@ -28,7 +26,7 @@ func (c *comparison) findLostSnapshots(caller context.Context) error {
 	for s, err := range c.Needed(ctx) {
 		if err != nil && !c.All && caller.Err() == nil && !time.Now().Before(deadline) {
 			f.Sampled, c.Sampled = true, true
-			c.Notes = append(c.Notes, "not all snapshots were checked in time, so states of truncated or expired events may be lost; firn apply --all checks all")
+			c.Notes = append(c.Notes, "not all snapshots were checked in time, so states of truncated or expired events may be lost")
 			break
 		}
 		if err != nil {

@@ -105,7 +105,7 @@ func (s *constraintSearch) uniqueFindings(sampled bool) (all []Finding, _ error)
 			f.Harmful, f.Failed = !s.asBefore || s.isNew[name], d.count
 			f.Text += fmt.Sprintf(" has stored duplicates: %s with several holders. They stay, and block only new holders", Count(d.count, "value"))
 		case sampled:
-			f.Text += fmt.Sprintf(" was checked in only %s; firn apply --all looks for duplicates in all", Count(s.total, "stream"))
+			f.Text += fmt.Sprintf(" was checked in only %s", Count(s.total, "stream"))
 		case s.total > s.claims.unknown.count:
 			f.Text += " has no duplicates in " + Count(s.total-s.claims.unknown.count, "stream")
 		default:

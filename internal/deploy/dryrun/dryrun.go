@@ -35,6 +35,9 @@ type Options struct {
 	Now      time.Time     // from which the retention of a view's history counts
 	NoValues bool          // notes must not show what is stored
 
+	// RowsBytesMax is about how much memory the rows of a view with a key may take; 0: a default.
+	RowsBytesMax int
+
 	// MayRead reports whether the caller may read every stream with a prefix; nil: it may.
 	MayRead func(prefix string) bool
 

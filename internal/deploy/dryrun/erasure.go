@@ -41,6 +41,7 @@ type erasureRun struct {
 	personal map[string]*upcaster.Personal // by key
 	schemas  []Schema
 	progress func(done, total uint64) // may be nil
+	events   uint64                   // read so far
 
 	reached    map[string]map[string]bool       // by subject, the categories in which events would change
 	unfollowed map[string][]upcaster.Unfollowed // by key
@@ -150,11 +151,16 @@ func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ct
 		if erasable {
 			r.report.Erasable++
 		}
-		if r.progress != nil {
-			r.progress(uint64(e.Position), uint64(r.Head))
-		}
+		r.count(&e)
 	}
 	return nil
+}
+
+// count shows the progress from time to time.
+func (r *erasureRun) count(e *firn.Event) {
+	if r.events++; r.progress != nil && r.events%progressEvery == 0 {
+		r.progress(uint64(e.Position), uint64(r.Head))
+	}
 }
 
 // change is an event as an erasure leaves it.

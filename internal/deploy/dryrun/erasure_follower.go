@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -46,23 +47,38 @@ func (r *erasureRun) tryFollower(ctx context.Context, f *Follower) error {
 	return nil
 }
 
-// rowsMax bounds the memory of a replay. Only a view with a key has more than one row in it.
-const rowsMax = 100_000
-
 // replay applies the events of a query to two sets of rows, as stored and as erased.
 func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q firn.Query) error {
 	q.Raw = true
-	stored, erased := newRows(f), newRows(f)
+	return r.eachPartition(r.store, func(part *partition) error {
+		stored, erased := newRows(f, part), newRows(f, part)
+		err := r.replayPartition(ctx, &stored, &erased, subject, q)
+		for _, key := range slices.Sorted(maps.Keys(erased.byKey)) {
+			if report := erased.byKey[key].report; report != nil {
+				r.add(*report)
+			}
+		}
+		return err
+	})
+}
+
+func (r *erasureRun) replayPartition(ctx context.Context, stored, erased *rows, subject string, q firn.Query) error {
+	f := stored.Follower
+	shownErased := func(ctx context.Context, e firn.Event) (Event, error) {
+		return r.shown(ctx, r.erase(&e, subject, false).Event)
+	}
 	for e, err := range r.store.Read(ctx, r.query(q)) {
 		if noevents.Is(err) {
 			return nil
 		}
+		if err == nil {
+			err = stored.recall(ctx, &e, 0, r.shown)
+		}
+		if err == nil {
+			err = erased.recall(ctx, &e, 0, shownErased)
+		}
 		if err != nil {
 			return err
-		}
-		if max(len(stored.byKey), len(erased.byKey), len(stored.remembered)) > rowsMax {
-			r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s has over %d rows or remembered streams, so it was checked only against erased events before position %d", f, rowsMax, e.Position))
-			return nil
 		}
 		c := r.erase(&e, subject, false)
 		before, err := r.shown(ctx, e)
@@ -81,7 +97,7 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		if err != nil {
 			return err
 		}
-		if losesList := stored.replacedAt == e.Position && erased.replacedAt != e.Position; losesList && len(failures) == 0 {
+		if losesList := stored.replacedAt == e.Position && erased.replacedAt != e.Position; losesList && len(failures) == 0 && stored.part.isFirst() {
 			r.fail(&e, cmp.Or(c.rules, "the rules for "+subject), f.String()+
 				": replace does not hold for the erased event, so any earlier list would count again; erase the list to [], or let replace test $event.type")
 		}
@@ -92,10 +108,17 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		for _, w := range failures {
 			// The erasure may have changed the key, so the row in the same place counts too.
 			failsAnyway := slices.ContainsFunc(broken, func(b *row) bool { return b.key == w.key || b.place == w.place })
-			if !failsAnyway && after.Fault == nil {
-				r.add(ErasureFailure{Event: e, Rule: cmp.Or(w.rules, "the rules for "+subject), Cause: w.explain(f, &e, w.failure), Row: w.key})
+			if failsAnyway || after.Fault != nil {
+				continue
+			}
+			// A row is reported at the end of the pass, which may still drop it.
+			w.report = &ErasureFailure{Event: e, Rule: cmp.Or(w.rules, "the rules for "+subject), Cause: w.explain(f, &e, w.failure), Row: w.key}
+			if w.ofKeys {
+				r.add(*w.report)
 			}
 		}
+		stored.part.fit(&e, stored, erased)
+		r.count(&e)
 	}
 	return nil
 }

@@ -3,6 +3,8 @@ package dryrun
 import (
 	"fmt"
 	"strings"
+
+	"github.com/firndb/firn"
 )
 
 // FindingKind says what a [Finding] is about. Programs read these words.
@@ -56,6 +58,29 @@ func (f *Finding) String() string {
 		return fmt.Sprintf("%s, in a sample: %s", f.Subject, f.Text)
 	}
 	return f.Subject + ": " + f.Text
+}
+
+// firstFailure is the one with the lowest position, which a finding quotes.
+type firstFailure struct {
+	at  firn.Position
+	err error // nil: there is none
+}
+
+func (f *firstFailure) add(at firn.Position, err error) {
+	if f.err == nil || at < f.at || at == f.at && err.Error() < f.err.Error() {
+		f.at, f.err = at, err
+	}
+}
+
+// describe returns the end of the finding's text.
+func (f *firstFailure) describe(withValues bool) string {
+	switch {
+	case f.err == nil:
+		return ""
+	case !withValues:
+		return fmt.Sprintf("; the first error, at @%d, may have stored values, so only --examples shows it", f.at)
+	}
+	return fmt.Sprintf("; the first error, at @%d: %v", f.at, f.err)
 }
 
 // Count writes a number with its noun.

@@ -136,12 +136,13 @@ type rows struct {
 	replacedAt firn.Position  // of the last event that has replaced a list
 	targets    []Target       // of the last event
 
-	observer  *observer       // may be nil
-	isPartial map[string]bool // by stream: its first events are hidden; nil without an observer
+	observer     *observer  // may be nil
+	part         *partition // nil: they are all
+	hasForgotten bool       // remembered may lack a stream
 }
 
-func newRows(f *Follower) rows {
-	return rows{Follower: f, byKey: map[string]*row{}, remembered: map[string]any{}}
+func newRows(f *Follower, part *partition) rows {
+	return rows{Follower: f, part: part, byKey: map[string]*row{}, remembered: map[string]any{}}
 }
 
 type row struct {
@@ -152,21 +153,19 @@ type row struct {
 	failedAt  firn.Position
 	place     int // among the rows of its last event
 	events    uint64
-	isPartial bool
+	isPartial bool        // it is a stream whose first events are hidden
 	ignored   *firn.Event // its first event, until one has a rule; only for a note
 
 	// Of its last event that an erasure would change.
 	rules    string
 	position firn.Position
+	report   *ErasureFailure // if it fails only because of an erasure
 }
 
 // apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
 // at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
 func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
 	ctx := s.observer.watchEvent(unwatched, &e.Event)
-	if _, known := s.isPartial[e.Stream]; !known && s.observer != nil {
-		s.isPartial[e.Stream] = e.Revision > 0
-	}
 	targets := []Target{{Key: e.Stream}}
 	if s.Route != nil {
 		route, failure := s.Route(ctx, e, s.remembered[e.Stream])
@@ -179,10 +178,10 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		if route.Replaces {
 			s.replacedAt = e.Position
 		}
-		if route.Keyless && failure == nil {
+		if route.Keyless && failure == nil && s.part.isFirst() {
 			s.keyless++
 		}
-		if failure != nil {
+		if failure != nil && s.part.isFirst() {
 			w := &row{ofKeys: true, failure: failure, failedAt: e.Position, rules: rules, position: e.Position}
 			broken, failed = []*row{w}, []*row{w}
 		}
@@ -191,6 +190,9 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		s.observer.addSharedKeys(unwatched, s.Follower, e, targets)
 	}
 	for i, t := range targets {
+		if !s.part.has(t.Key) {
+			continue
+		}
 		w, failsNow := s.applyToRow(ctx, e, t, rules)
 		if w.place = i; w.failure != nil {
 			broken = append(broken, w)
@@ -199,7 +201,8 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 			w.failedAt, failed = e.Position, append(failed, w)
 		}
 	}
-	if s.targets = targets; s.observer != nil && s.Class == firn.ViewDefinition {
+	s.targets = slices.DeleteFunc(targets, func(t Target) bool { return !s.part.has(t.Key) })
+	if s.observer != nil && s.Class == firn.ViewDefinition {
 		s.observeRows(&e.Event, len(broken) > 0)
 	}
 	for _, w := range failed {
@@ -229,11 +232,11 @@ func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string)
 	w := s.byKey[t.Key]
 	failedBefore := w != nil && w.failure != nil
 	if w == nil {
-		w = &row{key: t.Key}
+		w = &row{key: t.Key, isPartial: s.Route == nil && e.Revision > 0}
 		s.byKey[t.Key] = w
 		w.state, w.failure = s.Start()
 	}
-	w.events, w.isPartial = w.events+1, w.isPartial || s.isPartial[e.Stream]
+	w.events++
 	if rules != "" {
 		w.rules, w.position = rules, e.Position
 	}

@@ -29,7 +29,7 @@ func (c *hidingComparison) compareViews(ctx context.Context) {
 // any stream. If not all of them can be replayed, its values are unknown, and are not shown.
 func (c *hidingComparison) compareView(ctx context.Context, view *Follower) (err error) {
 	t := c.newTally(view, view)
-	r := c.newReplay(t)
+	r := c.newReplay(t, nil)
 	isWhole, sampled := false, false
 	if view.Route != nil {
 		if isWhole, err = c.replayIfSmall(ctx, r, view); err != nil {

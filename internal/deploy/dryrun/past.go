@@ -16,7 +16,7 @@ import (
 //
 // That must not cost the size of a large state for every event. Views compare their columns in place.
 // The states of a fold are not compared while the same rule takes the same event from the same state.
-// All other comparisons draw on an allowance for each row, in decoded bytes.
+// In a sample, all other comparisons draw on an allowance for each row, in decoded bytes.
 const (
 	allowanceAtFirst  = 256 << 10
 	allowancePerEvent = 1 << 10
@@ -55,6 +55,7 @@ type rowPast struct {
 // pastTally counts the rows of one follower whose past changes.
 type pastTally struct {
 	isView      bool
+	isSample    bool
 	startsAlike bool      // both folds have the same initial state and numbers
 	columns     [][2]int  // the numbers of each column that both views have
 	horizon     time.Time // versions that end before it are not kept
@@ -70,7 +71,7 @@ func (c *comparison) newPastTally(before, after *Follower) *pastTally {
 	if before == nil || !before.HasPast || !after.HasPast {
 		return nil
 	}
-	t := &pastTally{isView: after.Class == firn.ViewDefinition, examples: exampleList{most: c.Samples}, added: map[string]bool{}}
+	t := &pastTally{isView: after.Class == firn.ViewDefinition, isSample: !c.All, examples: exampleList{most: c.Samples}, added: map[string]bool{}}
 	t.startsAlike = !t.isView && before.Numbers == after.Numbers && bytes.Equal(before.Fold.Initial(), after.Fold.Initial())
 	for i, name := range before.Columns {
 		if j := slices.Index(after.Columns, name); j >= 0 {
@@ -132,7 +133,7 @@ func (t *pastTally) compareValues(p *rowPast, before, after Row, at Since, alike
 	if !alike {
 		spent = &p.spent[1]
 	}
-	if *spent > allowanceAtFirst+p.events*allowancePerEvent {
+	if t.isSample && *spent > allowanceAtFirst+p.events*allowancePerEvent {
 		p.skipped = true
 		return nil
 	}

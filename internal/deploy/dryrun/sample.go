@@ -29,9 +29,6 @@ const (
 	probeReaders = 8
 )
 
-// SamplingLasts is about how long [Compare] samples the events and snapshots of a large store.
-const SamplingLasts = 2 * sampleLasts
-
 // sample is a part of the history in memory, as it is stored. It has all events of a small prefix. Of a
 // large one it has streams from all times, each from its beginning.
 type sample struct {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
@@ -38,6 +39,25 @@ func (o *Options) eachStreamInParallel(ctx context.Context, store Events, prefix
 	})
 	failed := workers.Wait()
 	return cmp.Or(failed, listed)
+}
+
+// countEvents returns the function that workers call for each event of the streams with some prefixes.
+func (c *comparison) countEvents(ctx context.Context, subject string, prefixes []string) (progress func(), _ error) {
+	var total uint64
+	for i := 0; i < len(prefixes) && c.Working != nil && c.All && c.Head > 0; i++ {
+		if _, err := c.eachListed(ctx, prefixes[i], func(info firn.StreamInfo, _ bool) { total += info.Events }); err != nil {
+			return nil, err
+		}
+	}
+	var mu sync.Mutex
+	show, done := c.progress(subject), uint64(0)
+	return func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if done++; done%progressEvery == 0 {
+			show(done, max(done, total))
+		}
+	}, nil
 }
 
 // eachListed calls do for the live streams with a prefix. Without All, these are the first by name, and

@@ -30,6 +30,10 @@ type tally struct {
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	examples exampleList
+
+	firstFailure firstFailure
+	gained       uint64      // rows with a value in a new column or field
+	firstGain    exampleList // at most one of them
 }
 
 // example is a row that differs. Those with the lowest rank and key are shown.
@@ -64,6 +68,7 @@ func (l *exampleList) add(rank exampleRank, key, text string) {
 
 func (t *tally) addFailure(w *row) {
 	t.failed++
+	t.firstFailure.add(w.failedAt, w.failure)
 	t.examples.add(rankFailed, w.key, fmt.Sprintf("fails at @%d: %s", w.failedAt, clip(w.failure.Error())))
 }
 
@@ -141,6 +146,10 @@ func (t *tally) addDifferences(key string, was, is any) {
 			t.fields[d.kind][d.path] = true
 		}
 	}
+	if i := slices.IndexFunc(all, func(d difference) bool { return d.kind == fieldAdded && d.is != nil }); i >= 0 {
+		t.gained++
+		t.firstGain.add(rankHarmless, key, all[i].path+" "+jsonOf(all[i].is))
+	}
 	if v := t.evidence; v != nil && all != nil && !v.ReadsAlike(was, is) {
 		v.readsOther = true
 	}
@@ -177,7 +186,7 @@ func (t *tally) finding() Finding {
 	parts := []string{"new, with " + Count(t.stats.Rows, noun), doing(t.failed, "fail")}
 	if t.before != nil {
 		parts[0] = changing(t.changed, t.total, noun) + t.firstChange()
-		parts = append(parts, t.otherChanges(field)...)
+		parts = append(parts, t.otherChanges(noun, field)...)
 	}
 	if t.before != nil && t.removed > 0 && t.changed+t.failed == 0 { // say it in place of the two zeros and the count
 		parts = slices.Replace(parts, 0, 3, fmt.Sprintf("%d of %s %s", t.removed, Count(t.total, noun), agreeing(t.removed, "disappear")))
@@ -185,7 +194,7 @@ func (t *tally) finding() Finding {
 	if t.keyless > 0 {
 		parts = append(parts, fmt.Sprintf(`it would skip %s with a rule but no key; end the key with "// empty" if that is intended`, Count(t.keyless, "event")))
 	}
-	f.Text = strings.Join(parts, "; ")
+	f.Text = strings.Join(parts, "; ") + t.firstFailure.describe(t.examples.most > 0)
 	return f
 }
 
@@ -217,7 +226,7 @@ func (t *tally) firstChange() string {
 }
 
 // otherChanges describes what differs besides values and failures.
-func (t *tally) otherChanges(field string) (parts []string) {
+func (t *tally) otherChanges(noun, field string) (parts []string) {
 	for _, more := range []struct {
 		n    uint64
 		verb string
@@ -226,8 +235,12 @@ func (t *tally) otherChanges(field string) (parts []string) {
 			parts = append(parts, doing(more.n, more.verb))
 		}
 	}
-	if names := t.names(fieldAdded); names != "" {
-		parts = append(parts, fmt.Sprintf("new %ss: %s", field, names))
+	if t.fields[fieldAdded] != nil {
+		text := strings.TrimSuffix(fmt.Sprintf("new %ss: %s", field, t.names(fieldAdded)), ": ") + ", set in " + Count(t.gained, noun)
+		for _, e := range t.firstGain.first {
+			text += fmt.Sprintf(" (%s: %s)", e.key, e.text)
+		}
+		parts = append(parts, text)
 	}
 	if names := t.names(fieldRemoved); names != "" {
 		parts = append(parts, fmt.Sprintf("removed %ss: %s", field, names))

@@ -124,7 +124,7 @@ func define(ctx context.Context, db *client.Client) error {
 	}
 	plan, err := deploy.NewPlan(ctx, db, set, deploy.Options{})
 	if err == nil {
-		_, err = plan.Apply(ctx, db)
+		_, err = plan.Apply(ctx, db, deploy.Acceptance{})
 	}
 	return err
 }

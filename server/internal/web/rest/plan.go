@@ -19,7 +19,7 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Re
 		return nil, err
 	}
 	defer end()
-	o := deploy.Options{All: r.All, Examples: planExamples, Workers: options.Workers, OneNode: options.OneNode}
+	o := deploy.Options{Sample: !r.All, Examples: planExamples, Workers: options.Workers, OneNode: options.OneNode}
 	plan, err := c.Guard.Plan(ctx, deploy.File{Path: "source", Text: []byte(r.Source)}, o)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
