@@ -45,7 +45,7 @@ func TestThePlanChecksTruncatedStreamsFromTheirSnapshots(t *testing.T) {
 	trial, err := deploy.NewTrial(ctx, db, server.Parsers())
 	succeed(trial, err)
 	next := firn.Definition{Class: firn.FoldDefinition, Name: "account", Source: []byte(rules + "constraints: {no-overdraft: .balance >= 0}")}
-	effects, err := trial.Effects(ctx, db, []firn.Definition{next}, deploy.Options{Examples: 3, All: true})
+	effects, err := trial.Effects(ctx, db, []firn.Definition{next}, deploy.Options{Examples: 3})
 	succeed(effects, err)
 	var got []string
 	for _, f := range effects.Findings {
@@ -61,7 +61,7 @@ func TestThePlanChecksTruncatedStreamsFromTheirSnapshots(t *testing.T) {
 	}
 
 	next.Source = []byte(rules + "permanent: true\nconserved: {money: .balance // 0}\nunique: {covered: .balance >= 0}")
-	effects, err = trial.Effects(ctx, db, []firn.Definition{next}, deploy.Options{Examples: 3, All: true})
+	effects, err = trial.Effects(ctx, db, []firn.Definition{next}, deploy.Options{Examples: 3})
 	succeed(effects, err)
 	f := effects.Findings
 	if len(f) != 2 || !slices.Equal(f[0].Examples, []string{"true: account-covered, account-snapshot"}) || !strings.Contains(f[1].Text, "is not 0: 9.99.") {

@@ -88,8 +88,8 @@ func TestThePlanSaysWhenThePastChanges(t *testing.T) {
 		"a passing field":  {[]string{orderFold(fmt.Sprintf(settles, "{n: 2}"))}, []string{orderFold(strings.Replace(fmt.Sprintf(settles, "{n: 2}"), "1", "1 | .why = $event.data.why", 1))}, "", 0},
 		"new rows":         {[]string{ordersView(`Lost: .status = "x"`, ", initial: null")}, []string{ordersView(orderRules, ", initial: null")}, "", 0},
 	} {
-		o.want(exitDone, "", "apply", "--yes", "--wait=false", definitions(t, "{view: orders, absent: true}", "{fold: order, absent: true}"))
-		o.want(exitDone, "", "apply", "--yes", "--wait=false", definitions(t, c.before...))
+		o.want(exitDone, "", "apply", "--wait=false", definitions(t, "{view: orders, absent: true}", "{fold: order, absent: true}"))
+		o.accepting("apply", "--wait=false", definitions(t, c.before...))
 		plan, names := o.planOf(c.after...)
 		i := slices.IndexFunc(plan.Findings, func(f dryrun.Finding) bool { return f.Since != nil })
 		if names != c.want || (i >= 0) != (c.position > 0) || i >= 0 && (int(plan.Findings[i].Since.Position) != c.position || plan.Findings[i].Since.Time.IsZero()) {
@@ -120,10 +120,9 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	next := []string{ordersView(delivered, ""), orderFold(delivered), "{view: lines, category: order, key: $event.position, on: {Placed: $event.data}, columns: {why: text}}"}
 	dir := definitions(t, next...)
 	const both, note = "past:view/orders,past:fold/order", "note:view/lines:no-rule-touched"
-	o.want(exitOther, "    --accept past:fold/order\n", "apply", dir, "--accept", "past:view/orders", "-o", "text")
-	o.want(exitDone, "", "apply", dir, "--dry-run", "--accept", both)
-	o.want(exitOther, "    --accept "+note+"\n", "apply", dir, "--dry-run", "--accept", both, "--fail-on-warning", "-o", "text")
-	o.want(exitDone, "", "apply", dir, "--dry-run", "--accept", both, "--accept", note, "--fail-on-warning")
+	o.want(exitOther, "add --accept past:fold/order", "apply", dir, "--accept", "past:view/orders", "-o", "text")
+	o.want(exitOther, "add --accept "+note, "apply", dir, "--dry-run", "--accept", both, "-o", "text")
+	o.want(exitDone, "", "apply", dir, "--dry-run", "--accept", both, "--accept", note)
 	if r := o.run("", "apply", dir, "--accept", "past:view/order,past:fold/order"); r.status != exitOther || !strings.Contains(r.err, "did you mean past:view/orders?") {
 		t.Errorf("a misspelt name: exit %d: %s", r.status, r.err)
 	}
@@ -133,7 +132,7 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	o.want(exitConflict, "", "apply", definitions(t, next[:2]...), "--plan", pastOnly.Fingerprint)
 	o.want(exitDone, "", "apply", definitions(t, "{fold: other, category: other, on: {}}"))
 	o.want(exitConflict, "", "apply", dir, "--plan", pastOnly.Fingerprint, "--yes")
-	o.want(exitDone, "", "apply", "--yes", definitions(t, "{fold: other, absent: true}"))
+	o.want(exitDone, "", "apply", definitions(t, "{fold: other, absent: true}"))
 
 	o.store("order-2 Delivered")
 	if r := o.run("", "apply", dir, "--plan", pastOnly.Fingerprint, "--yes"); r.status != exitOther || !strings.Contains(r.err, "did not have states:fold/order, rows:view/orders") {
@@ -141,7 +140,7 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	}
 	reviewed, _ := o.planOf(next...)
 	o.store("order-2 Settled", `order-3 Placed {"why":"x"}`)
-	o.want(exitDone, `"applied":true`, "apply", dir, "--plan", reviewed.Fingerprint, "--fail-on-warning")
+	o.want(exitDone, `"applied":true`, "apply", dir, "--plan", reviewed.Fingerprint)
 	o.want(exitDone, `"changes":[]`, "apply", dir, "--plan", reviewed.Fingerprint)
 }
 
@@ -228,7 +227,7 @@ func TestOneDefinitionForgetsNoUpcaster(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
 	o.want(exitDone, `"applied":true`, "apply", definitions(t, payView("cents"), amountToCents))
-	o.want(exitDone, "no file defines it", "apply", "--dry-run", definitions(t, payView("cents")))
+	o.want(exitOther, "no file defines it", "apply", "--dry-run", definitions(t, payView("cents")))
 	if r := o.run("", "apply", "--dry-run", file(t, payView("cents"))); strings.Contains(r.out, "no file defines") {
 		t.Error(r.out)
 	}

@@ -46,11 +46,11 @@ func TestRandomPlans(t *testing.T) {
 			}
 			o.want(exitDone, "pay-1", "truncate", "pay-1", "--before", "1", "--yes")
 			o.want(exitDone, "pay-2", "delete", "pay-2", "--yes")
-			o.want(exitDone, `"applied":true`, "apply", "--yes", definitions(t, randomDeployment(r, routing)...))
+			o.accepting("apply", definitions(t, randomDeployment(r, routing)...))
 			for range 8 {
 				before, next := rowsOfV(t, db), randomDeployment(r, routing)
 				var plan deploy.Report
-				if out := o.run("", "apply", "--yes", definitions(t, next...)); json.Unmarshal([]byte(out.out), &plan) != nil || out.status != exitDone {
+				if out := o.accepting("apply", definitions(t, next...)); json.Unmarshal([]byte(out.out), &plan) != nil || out.status != exitDone {
 					t.Fatalf("%s: %s%s", next, out.out, out.err)
 				}
 				var predicted, built dryrun.Finding

@@ -55,7 +55,7 @@ func (w wallet) append(events ...string) {
 func (w wallet) release(typ, field string, steps ...string) {
 	w.append(`Paid 1 {"amount":100}`)
 	w.want(exitDone, "", "apply", definitions(w.t, w.fold("Paid", "amount")))
-	w.want(exitDone, "", "apply", definitions(w.t, w.fold(typ, field), w.upcaster(steps...)), "--yes")
+	w.accepting("apply", definitions(w.t, w.fold(typ, field), w.upcaster(steps...)))
 }
 
 func (w wallet) reverted(steps ...string) string {
@@ -88,7 +88,7 @@ func TestRollbacks(t *testing.T) {
 			w := wallet{&o, fmt.Sprint("wallet", count)}
 			test(t, w)
 			// Each plan compiles all folds.
-			w.want(exitDone, "", "apply", definitions(t, "{fold: "+w.name+", absent: true}", w.upcaster()), "--yes")
+			w.accepting("apply", definitions(t, "{fold: "+w.name+", absent: true}", w.upcaster()))
 		})
 	}
 	testPrintedSteps(run)
@@ -257,7 +257,7 @@ func testOtherRollbacks(run walletRunner) {
 	run("changes that are no rollback", func(t *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)
 		w.append(inCents)
-		w.want(exitDone, "", "apply", definitions(t, w.fold("Paid", "cents * 2")), "--yes")
+		w.accepting("apply", definitions(t, w.fold("Paid", "cents * 2")))
 		moved := fmt.Sprintf("{upcaster: moved, category: %s, steps: [%s]}", w.name, toCents)
 		for _, documents := range [][]string{{w.fold("Paid", "cents")}, {w.fold("Paid", "cents * 3")}, {w.upcaster(), moved}} {
 			if f := w.rollback(definitions(t, documents...)); f.Kind != "" {

@@ -84,7 +84,7 @@ func TestAnErasureSparesUntaggedPeopleInAList(t *testing.T) {
 	n.prints(exitDone, "erase --subject guest:1 --yes")
 	n.prints(exitDone, `append a-3 --type Booked --tag guest:5 --data '{"guests":[{"id":5,"name":"Eve"},{"id":6,"name":"Flo"}]}'`)
 	n.prints(exitConflict, "erase --subject guest:5 --yes", "item: /guests/*/id")
-	n.want(exitDone, "", "apply", file(t, fmt.Sprintf(rules, "item: /guests/*/id,")), "--yes")
+	n.accepting("apply", file(t, fmt.Sprintf(rules, "item: /guests/*/id,")))
 	n.prints(exitDone, "erase --subject guest:5 --yes")
 	n.prints(exitDone, "read --all", "Flo", "!Eve", "!Ada", "!Oak")
 }

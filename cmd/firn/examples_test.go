@@ -17,7 +17,7 @@ func TestExamplesDeployInSilence(t *testing.T) {
 	for _, dir := range append(dirs, "internal/shop/definitions") {
 		t.Run(filepath.Base(filepath.Dir(dir)), func(t *testing.T) {
 			t.Parallel()
-			r := startNodes(t, 1).run("", "apply", dir, "--fail-on-warning", "-o", "text")
+			r := startNodes(t, 1).run("", "apply", dir, "-o", "text")
 			if remarks := remark.FindAllString(r.out+r.err, -1); r.status != exitDone || remarks != nil {
 				t.Errorf("exit status %d, and the remarks %q", r.status, remarks)
 			}

@@ -17,7 +17,7 @@ func TestRestoreErasesAgainInAPermanentCategory(t *testing.T) {
 	}
 	o.want(0, "", "backup", "create", dir)
 	o.want(exitUsage, "permanent", "erase", "--stream", "account-8", "--yes")
-	o.want(0, "", "fold", "delete", "account", "--yes")
+	o.accepting("fold", "delete", "account")
 	o.want(0, "", "erase", "--stream", "account-7", "--yes")
 	o.want(0, "", "erase", "--stream-prefix", "account-acme-", "--yes")
 	o.want(0, "", "backup", "create", dir)

@@ -45,7 +45,7 @@ func TestTestNamesTheUsesOfARenamedField(t *testing.T) {
 	t.Parallel()
 	const test = "{test: t, given: [{stream: order-1, type: Paid, data: {%s: ann}}], expect: [{rows: lines, equals: []}]}"
 	c := newCLI(t)
-	c.ok("test", definitions(t, append(usesOfPrice("price", "buyer"), strings.Replace(test, "%s", "buyer", 1))...), "--fail-on-warning")
+	c.ok("test", definitions(t, append(usesOfPrice("price", "buyer"), strings.Replace(test, "%s", "buyer", 1))...))
 
 	r := c.run("", "test", definitions(t, append(usesOfPrice("unit_price", "customer"), strings.Replace(test, "%s", "byuer", 1))...))
 	wantSchemaNotes(t, r.err, append([]string{"test event Paid: it has /byuer, which its schema lacks; did you mean /buyer? ("}, notesOnPrice...)...)
@@ -65,7 +65,7 @@ func TestAPlanNamesTheUsesOfARenamedField(t *testing.T) {
 	renamed := usesOfPrice("unit_price", "customer")
 	wantSchemaNotes(t, plan(renamed...), notesOnPrice...)
 
-	o.want(exitDone, "", "apply", definitions(t, usesOfPrice("price", "buyer")...), "--yes", "--fail-on-warning")
+	o.accepting("apply", definitions(t, usesOfPrice("price", "buyer")...))
 	wantSchemaNotes(t, plan(renamed[0]), notesOnPrice...)
 	o.want(exitDone, "", "append", "order-1", "--type", "Placed", "--data", `{"buyer":"ann","lines":[{"price":1}]}`)
 	wantSchemaNotes(t, plan(renamed...), notesOnPrice...)
@@ -78,8 +78,8 @@ func TestAFirstSchemaSparesTheFieldsOfOtherTypes(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
 	o.want(exitDone, "", "append", "order-1", "--type", "Shipped", "--data", `{"carrier":"dhl"}`)
-	o.want(exitDone, "", "apply", definitions(t, "{view: orders, category: order, columns: {carrier: text}}"), "--yes")
-	o.want(exitDone, "", "apply", definitions(t, usesOfPrice("price", "buyer")[0]), "--yes", "--fail-on-warning")
+	o.accepting("apply", definitions(t, "{view: orders, category: order, columns: {carrier: text}}"))
+	o.accepting("apply", definitions(t, usesOfPrice("price", "buyer")[0]))
 }
 
 const placedWithPrice = "{type: Placed, category: order, schema: {additionalProperties: false, properties: {price: {type: number}}}}"
@@ -128,6 +128,6 @@ func TestOnlyTheRuleGetsTheNoteOnItsMisspeltType(t *testing.T) {
 	for _, others := range []string{"ignore", "fail"} {
 		wantOneNote(`fold o: no event has the type "Palced"`, placedWithPrice, "{fold: o, category: order, on: {Palced: .n += 1, '*': "+others+"}}")
 	}
-	o.want(exitDone, "", "apply", definitions(t, "{fold: o, category: order, on: {Placed: .n += 1}}"), "--yes")
+	o.accepting("apply", definitions(t, "{fold: o, category: order, on: {Placed: .n += 1}}"))
 	wantOneNote(`no event has the type "Palced"; did you mean "Placed"?`, strings.Replace(placedWithPrice, "Placed", "Palced", 1))
 }

@@ -111,9 +111,9 @@ func TestDoubtfulQueriesGetANote(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	const correct = "-- name: share\n-- params: zone text, n integer\nSELECT 100 / count(*) FROM pays WHERE zone = :zone AND cents > :n\n"
-	c.ok("test", withQueries(t, correct, paysView, paysTest), "--fail-on-warning")
+	c.ok("test", withQueries(t, correct, paysView, paysTest))
 	doubtful := withQueries(t, "-- name: ungrouped\nSELECT count(*), zone FROM pays", paysView, paysTest)
-	c.fails(exitOther, "query ungrouped: the column zone is neither in GROUP BY", "test", doubtful, "--fail-on-warning")
+	c.fails(exitOther, "query ungrouped: the column zone is neither in GROUP BY", "test", doubtful)
 }
 
 func TestTypesNotesAVersionWithoutASchema(t *testing.T) {
@@ -129,7 +129,7 @@ func TestTypesNotesAVersionWithoutASchema(t *testing.T) {
 func TestStatesAreHeldToTheirSchema(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
-	c.ok("test", definitions(t, foldOfPays+stateOfPays, paysView, paysTest), "--fail-on-warning")
+	c.ok("test", definitions(t, foldOfPays+stateOfPays, paysView, paysTest))
 
 	const passing = `test: a state between two others
 expect:
@@ -147,7 +147,7 @@ expect:
 	}
 	c.fails(exitUsage, "the initial state of pay", "types", renamed, "--out", filepath.Join(t.TempDir(), "types.ts"))
 	const untested = `{fold: f, category: f, state: {properties: {is: {enum: [held, null]}}}, on: {A: .is = "held", B: .is = "hled"}}`
-	if r := c.fails(exitOther, `it sets .is to "hled"`, "test", definitions(t, untested, paysView, paysTest), "--fail-on-warning"); strings.Contains(r.err, "held") {
+	if r := c.fails(exitOther, `it sets .is to "hled"`, "test", definitions(t, untested, paysView, paysTest)); strings.Contains(r.err, "held") {
 		t.Errorf("got %s", r.err)
 	}
 	c.fails(exitUsage, "all.yaml:6: state must be a JSON Schema", "test", definitions(t, foldOfPays+"state: {type: objet}"))

@@ -35,8 +35,8 @@ func startShop(t *testing.T) *overTCP {
 func plannedNotes(t *testing.T, o *overTCP, args ...string) []string {
 	t.Helper()
 	var plan deploy.Report
-	r := o.run("", append([]string{"apply", "--dry-run", "--yes", "--examples=3"}, args...)...)
-	if err := json.Unmarshal([]byte(r.out), &plan); err != nil || r.status != exitDone {
+	r := o.run("", append([]string{"apply", "--dry-run", "--examples=3"}, args...)...)
+	if err := json.Unmarshal([]byte(r.out), &plan); err != nil {
 		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
 	}
 	return plan.Notes
@@ -108,15 +108,12 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		dir := definitions(t, test.text, "{test: t, given: ["+strings.Join(shopEvents, ",")+"], expect: [{sql: SELECT 1 AS n, equals: [{n: 1}]}]}")
 		planned := plannedNotes(t, o, dir)
 		for _, args := range [][]string{{kind, "check", path}, {"apply", dir, "--dry-run", "--examples=3", "-o", "text"}, {"test", dir}} {
-			r := o.run("", append(args, "--fail-on-warning")...)
+			r := o.run("", args...)
 			if got := example.ReplaceAllString(strings.ReplaceAll(r.out, "\n        ", " ")+r.err, "first in …"); !strings.Contains(got, test.want) || (r.status == exitDone) != (test.want == "") {
 				t.Errorf("%s\nfirn %s: exit %d: %s\nwant %q", test.text, args[0], r.status, got, test.want)
 			}
 		}
-		checked := o.run("", kind, "check", path)
-		if checked.status != exitDone {
-			t.Errorf("%s\nexit %d without the flag: %s", test.text, checked.status, checked.err)
-		}
+		checked := o.accepting(kind, "check", path)
 		for line := range strings.Lines(checked.err) {
 			if note := strings.TrimPrefix(strings.TrimPrefix(strings.TrimSpace(line), "firn: "), "warning: "); !slices.Contains(planned, subject+note) && !slices.Contains(planned, note) {
 				t.Errorf("%s\nthe plan lacks %q, and has %q", test.text, note, planned)
@@ -203,20 +200,6 @@ func TestMinutesAreNoRetention(t *testing.T) {
 	o.want(exitDone, "", "apply", exported, "--dry-run")
 }
 
-func TestASampleDoesNotPassForNoMistakes(t *testing.T) {
-	t.Parallel()
-	o := startNodes(t, 1)
-	for range 6 {
-		if r := o.run(strings.Repeat(`{"stream":"order-1","type":"Paid","data":{"amount":5}}`+"\n", 4000), "append", "--stdin"); r.status != exitDone {
-			t.Fatal(r.err)
-		}
-	}
-	dir := definitions(t, "{fold: f, category: order, on: {Paid: .n += $event.data.amount}}")
-	o.want(exitDone, `"sampled":true`, "apply", dir, "--dry-run")
-	o.want(exitOther, "add --all", "apply", dir, "--fail-on-warning")
-	o.want(exitDone, `"applied":true`, "apply", dir, "--fail-on-warning", "--all")
-}
-
 func TestAnOverwrittenGroupUpdateIsNamed(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
@@ -238,7 +221,7 @@ func TestNotesFollowUpcasters(t *testing.T) {
 	o := startShop(t)
 	const fold = "{fold: f, category: order, on: {Placed: .n += $event.data.amount}}"
 	const upcaster = "{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, renameType: Ordered, rename: {/amount: /amounts}}]}"
-	o.want(exitDone, "", "apply", definitions(t, fold), "--fail-on-warning")
+	o.want(exitDone, "", "apply", definitions(t, fold))
 
 	dir := definitions(t, fold, upcaster, "{group: g, from: end, category: order, types: [Ordered]}")
 	notes := plannedNotes(t, o, dir)
@@ -248,15 +231,15 @@ func TestNotesFollowUpcasters(t *testing.T) {
 	if r := o.run("", "apply", dir, "--dry-run"); !strings.Contains(r.out, "$event.data.amount") || strings.Contains(r.out+r.err, "order-1") {
 		t.Errorf("without a terminal: %s%s", r.out, r.err)
 	}
-	o.want(exitOther, "nothing was changed", "apply", dir, "--yes", "--fail-on-warning")
+	o.want(exitOther, "nothing was changed", "apply", dir, "--yes")
 	o.want(exitDone, `"applied":true`, "apply", dir, "--yes")
 
 	reverted := definitions(t, fold)
 	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
-	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code", "--fail-on-warning")
+	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code")
 	for source, status := range map[string]int{"category: invoice": exitDone, "category: [invoice, order]": exitOther} {
 		view := "{view: v, " + source + ", initial: {n: 0}, columns: {n: integer}}"
-		o.want(status, "apply {upcaster: u, absent: true}", "apply", definitions(t, view), "--dry-run", "--fail-on-warning", "-o", "text")
+		o.want(status, "apply {upcaster: u, absent: true}", "apply", definitions(t, view), "--dry-run", "-o", "text")
 	}
 }
 
