@@ -1,5 +1,6 @@
 """A restart does not undo a deployment."""
 
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
 from subprocess import run
@@ -7,7 +8,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from firn import Firn, FirnWarning, NewEvent, NotFoundError, Query
+from firn import AlreadyExistsError, Firn, InvalidError, NewEvent, NotFoundError, Query
 from firn.testing import binary, temporary_firn
 
 OLD = "{view: pay, category: pay, columns: {amount: integer}}"
@@ -16,16 +17,17 @@ NEW = "{view: pay, category: pay, columns: {amount: integer, note: text}}"
 
 def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
     file = tmp_path / "all.yaml"
-    file.write_text(f"{NEW}\n---\n{{group: mail, category: pay, types: [Paid, Refunded]}}\n")
+    file.write_text(f"{NEW}\n---\n{{group: mail, category: pay, query: [{{types: [Paid, Refunded]}}]}}\n")
     with temporary_firn(tmp_path) as url, Firn(url) as db:
 
         def restart() -> int:
             head = db.head()
-            with pytest.warns(FirnWarning, match="firn apply manages it") as caught:
-                version = db.declare_view("pay", OLD)
-                db.declare_group("mail", category="pay", query=Query(types="Paid"), lease=timedelta(hours=1))
-            # The garbage collector may add a ResourceWarning about an earlier test's socket.
-            assert len([w for w in caught if w.category is FirnWarning]) == 2
+            version = db.declare_view("pay", NEW + "\n")
+            db.declare_group("mail", category="pay", query=Query(types=["Paid", "Refunded"]))
+            with pytest.raises(AlreadyExistsError, match="firn apply manages the view"):
+                db.declare_view("pay", OLD)
+            with pytest.raises(AlreadyExistsError, match="firn apply manages the group"):
+                db.declare_group("mail", category="pay", lease=timedelta(hours=1))
             assert db.head() == head
             return version
 
@@ -41,7 +43,21 @@ def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
             db.sql("SELECT * FROM pay")
 
 
-def test_a_superseded_text_warns(db: Firn) -> None:
-    assert [db.declare_view("pay", text) for text in (OLD, NEW)] == [1, 2]
-    with pytest.warns(FirnWarning, match="reverted to the source of version 1"):
-        assert db.declare_view("pay", OLD) == 3
+def test_a_superseded_source_changes_nothing(db: Firn) -> None:
+    assert [db.declare_view("pay", text) for text in (OLD, NEW, OLD, NEW)] == [1, 2, 2, 2]
+    assert db.sql("SELECT note FROM pay") == []
+
+
+def test_a_new_source_stops_until_it_is_accepted(db: Firn) -> None:
+    db.append(NewEvent("pay-1", "Paid", {"cents": 5}))
+    view = "{view: pay, category: pay, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
+    with ThreadPoolExecutor() as instances:
+        assert set(instances.map(lambda _: db.declare_view("pay", view % 1), range(4))) == {1}
+    with pytest.raises(InvalidError) as refusal:
+        db.declare_view("pay", view % 2, accept="rows:view/other")
+    assert [finding["name"] for finding in refusal.value.unaccepted] == ["rows:view/pay"]
+    with pytest.raises(InvalidError, match="names must match"):
+        db.declare_view("other", view % 2, accept="rows:view/pay")
+    assert db.declare_view("pay", view % 2, accept=["rows:view/pay"]) == 2
+    assert db.declare_view("pay", view % 1) == 2
+    assert db.sql("SELECT cents FROM pay") == [{"cents": 10}]

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { Firn, NotFoundError } from "@firndb/client";
+import { Firn, InvalidError, NotFoundError } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 
 const old = { category: "pay", columns: { amount: "integer" } };
@@ -20,16 +20,17 @@ const { addresses, stop } = await startFirn({ definitions });
 after(stop);
 after(() => rmSync(definitions, { recursive: true }));
 
-const kinds: string[] = [];
-const firn = new Firn(addresses, { onWarning: (warning) => void kinds.push(warning.kind) });
+const firn = new Firn(addresses);
+const applied = `${JSON.stringify({ view: "pay", ...next })}\n`;
 
 test("what firn apply has set or deleted is left alone", async () => {
   const restart = async (version: number) => {
     const head = await firn.head();
-    const declared = await firn.declareView("pay", old, { wait: true });
-    await firn.declareGroup("mail", { category: "pay", types: ["Paid"] });
+    const declared = await firn.declareView("pay", applied, { wait: true });
+    await firn.declareGroup("mail", { category: "pay", types: ["Paid", "Refunded"] });
+    await assert.rejects(firn.declareView("pay", old), /firn apply manages the view/);
+    await assert.rejects(firn.declareGroup("mail", { category: "other" }), /manages the group/);
     assert.deepEqual([declared.version, declared.changed], [version, false]);
-    assert.deepEqual(kinds.splice(0), ["managed_definition", "managed_definition"]);
     assert.equal((await firn.head()).position, head.position);
   };
   await restart(1);
@@ -42,9 +43,20 @@ test("what firn apply has set or deleted is left alone", async () => {
   await assert.rejects(firn.sql("SELECT * FROM pay"), NotFoundError);
 });
 
-test("a superseded text warns", async () => {
-  for (const view of [old, next]) await firn.declareView("other", view);
-  assert.deepEqual(kinds, []);
-  assert.equal((await firn.declareView("other", old)).version, 3);
-  assert.deepEqual(kinds, ["superseded_definition"]);
+test("a new source stops until it is accepted, and a superseded one changes nothing", async () => {
+  await firn.append({ stream: "till-1", type: "Paid", data: { cents: 5 } });
+  const times = (n: number) => ({
+    category: "till",
+    on: { Paid: `.cents += $event.data.cents * ${n}` },
+    columns: { cents: "integer" },
+  });
+  const together = await Promise.all([1, 1, 1].map((n) => firn.declareView("till", times(n))));
+  assert.deepEqual(new Set(together.map((declared) => declared.version)), new Set([1]));
+  const refusal = await firn.declareView("till", times(2)).catch((error) => error);
+  assert.ok(refusal instanceof InvalidError);
+  const accept = refusal.unaccepted?.map((finding) => finding.name) ?? [];
+  assert.deepEqual(accept, ["rows:view/till"]);
+  assert.equal((await firn.declareView("till", times(2), { accept })).version, 2);
+  const restarted = await firn.declareView("till", times(1), { wait: true });
+  assert.deepEqual([restarted.version, restarted.changed], [2, false]);
 });

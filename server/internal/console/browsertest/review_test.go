@@ -25,6 +25,8 @@ func testReview(b tab) {
 	wantBalance("86340")
 
 	b.activate("#save")
+	b.until(`!document.querySelector("#definition").checkValidity()`)
+	b.activate("#plan [name=accept]")
 	b.activate("#confirm")
 	b.sees("#managed", "changed since")
 	b.audit("managed")

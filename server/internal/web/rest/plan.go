@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
@@ -28,7 +28,7 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Re
 		return nil, err
 	}
 	defer end()
-	o.All, o.Examples = !r.Sample, planExamples
+	o.Sample, o.Examples = r.Sample, planExamples
 	plan, err := c.Guard.Plan(ctx, deploy.File{Path: "source", Text: []byte(r.Source)}, o)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
@@ -46,27 +46,33 @@ func (c *Call) beginPlan(ctx context.Context) (_ deploy.Options, end func(), err
 			c.SetProgress(fmt.Sprintf("%s: %d%%", subject, min(100, 100*done/max(total, 1))))
 		}
 	}
-	return deploy.Options{All: true, Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
+	return deploy.Options{Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
 }
 
 // requireAccepted refuses a plan with anything that is not accepted. A name that the plan lacks does
 // no harm: an application sends the same ones to every store.
 func requireAccepted(plan *deploy.Plan, a deploy.Acceptance) error {
 	review := plan.Review(a)
-	if review.IsOtherPlan {
+	switch {
+	case review.Err() == nil:
+		return nil
+	case review.IsOtherPlan:
 		return firn.Errorf(firn.ErrConflict, "nothing was changed: the source or a definition has changed since the plan %.80s; review the new plan", a.Fingerprint)
 	}
-	var open []jsonapi.Unaccepted
-	var lines strings.Builder
-	for name, text := range plan.Named() {
-		if slices.Contains(review.Harms, name) || slices.Contains(review.Warnings, name) {
-			open = append(open, jsonapi.Unaccepted{Name: name, Text: text})
-			fmt.Fprintf(&lines, "\n  %s\n    accept: %s", text, name)
+	refusal, lines := &jsonapi.UnacceptedError{}, ""
+	add := func(name, text string) {
+		if slices.Contains(review.Names(), name) {
+			refusal.Unaccepted, lines = append(refusal.Unaccepted, jsonapi.Unaccepted{Name: name, Text: text}), lines+"\n  "+name+" ("+text+")"
 		}
 	}
-	if open == nil {
-		return nil
+	for i := range plan.Findings {
+		if f := &plan.Findings[i]; f.Harmful {
+			add(f.AcceptName(), f.String())
+		}
 	}
-	err := invalid("nothing was changed, because the plan has a harmful effect or a likely mistake; correct the definition, or pass each name in accept:%s", &lines)
-	return &jsonapi.UnacceptedError{Err: err, Unaccepted: open}
+	for _, note := range plan.Warnings {
+		add(dryrun.NoteName(note), note)
+	}
+	refusal.Err = invalid("nothing was changed, because the plan has %s; correct the definition, or list these names in accept:%s", review, lines)
+	return refusal
 }

@@ -2,17 +2,16 @@ package io.github.firndb.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.github.firndb.Firn;
-import io.github.firndb.Warning;
 import io.github.firndb.error.FirnException;
+import io.github.firndb.error.InvalidException;
 import io.github.firndb.error.NotFoundException;
 import io.github.firndb.testing.FirnExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DefinitionsTest {
   @RegisterExtension static final FirnExtension firn = new FirnExtension();
 
-  private final List<Warning> warnings = new CopyOnWriteArrayList<>();
-  private final Firn db = firn.server().clientBuilder().onWarning(warnings::add).build();
+  private final Firn db = firn.server().clientBuilder().build();
 
   @AfterEach
   void closeClient() {
@@ -33,26 +31,34 @@ class DefinitionsTest {
   @Test
   void leavesAloneWhatApplyHasSetOrDeleted(@TempDir Path directory) throws IOException {
     apply(directory, view("pay", "note"));
-    assertThat(db.definitions().declareView("pay", view("pay", "old"))).isEqualTo(1);
+    assertThat(db.definitions().declareView("pay", view("pay", "note"))).isEqualTo(1);
+    assertThatThrownBy(() -> db.definitions().declareView("pay", view("pay", "other")))
+        .hasMessageContaining("firn apply manages the view");
     assertThat(db.sql("SELECT note FROM pay").rows()).isEmpty();
 
     apply(directory, "{view: pay, absent: true}");
-    assertThat(db.definitions().declareView("pay", view("pay", "old"))).isEqualTo(2);
+    assertThat(db.definitions().declareView("pay", view("pay", "note"))).isEqualTo(2);
     assertThatThrownBy(db.sql("SELECT * FROM pay")::rows).isInstanceOf(NotFoundException.class);
-    assertThat(warnings).extracting(Warning::kind).containsOnly("managed_definition");
   }
 
   @Test
-  void warnsWhenAnOldSourceReturns() {
+  void anOldSourceChangesNothing() {
     assertThat(
             Stream.of("a", "b", "a")
                 .map(column -> db.definitions().declareView("till", view("till", column))))
-        .containsExactly(1L, 2L, 3L);
-    assertThat(warnings)
-        .singleElement()
-        .extracting(Warning::message)
-        .asString()
-        .contains("source of version 1");
+        .containsExactly(1L, 2L, 2L);
+  }
+
+  @Test
+  void aNewSourceStopsUntilItIsAccepted() {
+    String fold = "{fold: kept, category: kept, on: {Noted: .n += 1}, permanent: %s}";
+    db.definitions().declareFold("kept", fold.formatted(true));
+    InvalidException refusal =
+        catchThrowableOfType(
+            InvalidException.class,
+            () -> db.definitions().declareFold("kept", fold.formatted(false)));
+    String name = refusal.problem().get("unaccepted").asList().getFirst().get("name").asString();
+    assertThat(db.definitions().declareFold("kept", fold.formatted(false), name)).isEqualTo(2);
   }
 
   @Test
