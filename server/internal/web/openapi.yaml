@@ -930,11 +930,13 @@ paths:
       operationId: putDefinition
       tags: [definitions]
       summary: Create a new version of a definition. To roll back, send an older source
+      description: The node first plans the change on all events that it concerns, which takes as long as it needs unless you set `timeout`. The problem `invalid` lists in `unaccepted` each harmful finding and likely mistake that is not accepted.
       parameters:
         - {$ref: "#/components/parameters/kind"}
         - {$ref: "#/components/parameters/definition"}
+        - {$ref: "#/components/parameters/Firn-Progress"}
         - {$ref: "#/components/parameters/Idempotency-Key"}
-        - {$ref: "#/components/parameters/timeout"}
+        - {$ref: "#/components/parameters/long-timeout"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DefineRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Definition"}}}}
@@ -943,13 +945,15 @@ paths:
       operationId: deleteDefinition
       tags: [definitions]
       summary: Delete a definition. Its version history is kept
+      description: It is planned like a new version.
       parameters:
         - {$ref: "#/components/parameters/kind"}
         - {$ref: "#/components/parameters/definition"}
         - {name: expect, in: query, schema: {type: integer}, description: Delete it only if this version is active}
-        - {name: weaken, in: query, schema: {type: boolean}, description: 'Delete a fold even if it is permanent or has constraints, or an upcaster even if constraints depend on it'}
+        - {name: accept, in: query, schema: {type: array, items: {type: string}}, description: The names of the harmful findings and likely mistakes to accept}
+        - {$ref: "#/components/parameters/Firn-Progress"}
         - {$ref: "#/components/parameters/Idempotency-Key"}
-        - {$ref: "#/components/parameters/timeout"}
+        - {$ref: "#/components/parameters/long-timeout"}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Definition"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1019,7 +1023,8 @@ paths:
       summary: Get the `firn apply` plan for one file, without changing anything
       description: Requires the `define` permission, or `read` on all streams.
       parameters:
-        - {$ref: "#/components/parameters/timeout"}
+        - {$ref: "#/components/parameters/Firn-Progress"}
+        - {$ref: "#/components/parameters/long-timeout"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PlanRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Plan"}}}}
@@ -1523,6 +1528,11 @@ components:
       in: query
       description: How long to wait if there is nothing yet, from `0s` to `5m`. The default is `20s`.
       schema: {type: string}
+    Firn-Progress:
+      name: Firn-Progress
+      in: header
+      description: An interval, such as `30s`. Until it answers, the node sends the interim response 102 at that interval, with its progress in the same header. This keeps a proxy from closing an idle connection.
+      schema: {type: string}
     Idempotency-Key:
       name: Idempotency-Key
       in: header
@@ -1919,7 +1929,8 @@ components:
         expect: {$ref: "#/components/schemas/Expectation"}
         numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its setting, and a new definition gets `decimal`'}
         force: {type: boolean, description: Change the arithmetic even if snapshots that cannot be recomputed depend on it}
-        weaken: {type: boolean, description: 'Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on which one depends'}
+        accept: {type: array, items: {type: string}, description: The names of the harmful findings and likely mistakes to accept}
+        plan: {type: string, description: 'The `fingerprint` of a reviewed plan. It accepts what that plan shows, unless the source or a definition has changed since'}
     Definition:
       type: object
       required: [name, version, position, time, source]
@@ -1933,6 +1944,7 @@ components:
         numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic that the rules of a fold, view or upcaster use. It is not set if the version deletes them'}
         applied: {type: boolean, description: 'A deployment, such as `firn apply`, created this version'}
         affected: {$ref: "#/components/schemas/Affected"}
+        group: {$ref: "#/components/schemas/Group"}
     DefinitionList:
       type: object
       required: [definitions]
@@ -2452,7 +2464,7 @@ components:
       required: [source]
       properties:
         source: {type: string, description: 'One or more documents, as in a file for firn apply'}
-        all: {type: boolean, description: 'Compute the effects on every stored event, not on a sample'}
+        sample: {type: boolean, description: 'Compute the effects on a sample, not on every stored event'}
       additionalProperties: false
     Problem:
       type: object
@@ -2474,6 +2486,7 @@ components:
         condition: {$ref: "#/components/schemas/FailedCondition"}
         constraint: {$ref: "#/components/schemas/FailedConstraint"}
         erasure: {$ref: "#/components/schemas/Erasure"}
+        unaccepted: {type: array, items: {$ref: "#/components/schemas/Unaccepted"}, description: The harmful findings and likely mistakes for which a change of a definition was refused}
         history: {type: string, description: 'The node''s history id, if it refuses the credentials of a request that names its cluster'}
     Redelivered:
       type: object
@@ -2840,6 +2853,12 @@ components:
         category: {type: string, description: The default is all streams}
         types: {type: array, items: {type: string}}
         written: {type: array, items: {type: string}, description: Types that are about to be appended. They count as stored}
+    Unaccepted:
+      type: object
+      required: [name, text]
+      properties:
+        name: {type: string, description: For `accept`}
+        text: {type: string}
     Unsettled:
       type: object
       required: [events, more]
