@@ -128,14 +128,6 @@ func TestThePlanFindsWhatASampleMisses(t *testing.T) {
 	o.want(exitDone, "929999", "sql", "SELECT sum(sum) FROM pay")
 }
 
-// writerFunc lets a test act when a command prints.
-type writerFunc func([]byte)
-
-func (f writerFunc) Write(p []byte) (int, error) {
-	f(p)
-	return len(p), nil
-}
-
 func TestCreatePlansAgainIfADefinitionChangesMeanwhile(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)

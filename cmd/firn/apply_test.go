@@ -131,19 +131,19 @@ func TestLineEndingsMakeNoChange(t *testing.T) {
 	}
 }
 
-func TestASampleSaysSoAndAllReadsEverything(t *testing.T) {
+func TestASampleSaysSo(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
 	db := servertest.Dial(t, o.addr, client.Options{})
 	appendAll(t, db, 21, payments(1000, 1))
 	dir := definitions(t, "{view: pay, category: pay, on: {Paid: .n += 1}, columns: {n: integer}, history: false}")
-	for _, flags := range []string{"--dry-run", "--dry-run --all"} {
+	for _, flags := range []string{"--dry-run", "--dry-run --sample"} {
 		r := o.run("", append([]string{"apply", dir}, strings.Fields(flags)...)...)
 		var plan deploy.Report
 		if err := json.Unmarshal([]byte(r.out), &plan); err != nil || len(plan.Findings) != 1 {
 			t.Fatalf("%s: %v: %s%s", flags, err, r.out, r.err)
 		}
-		all, f := strings.HasSuffix(flags, "--all"), plan.Findings[0]
+		all, f := !strings.HasSuffix(flags, "--sample"), plan.Findings[0]
 		if plan.Sampled == all || f.Sampled == all || f.Total == 0 || all && f.Total != 1000 {
 			t.Errorf("%s: %s", flags, r.out)
 		}

@@ -54,7 +54,7 @@ See firn docs guides/retention.`,
 		},
 	}
 	f := cmd.Flags()
-	o.addWithHelp(f, "count what would be removed on the addressed node, without removing it", "skip the confirmation prompt")
+	o.addWithHelp(f, "count what would be removed on the addressed node, without removing it")
 	f.BoolVar(&o.purge, "purge", false, "after the scavenge, rewrite the files that held the removed events, and wait until all nodes have done so")
 	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: take a new backup and permanently delete the cluster's earlier backups from its bucket")
 	return cmd
