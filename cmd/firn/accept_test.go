@@ -95,6 +95,7 @@ func TestOrdinaryChangesNeedNoAcceptance(t *testing.T) {
 	o.accepting("apply", definitions(t, slip))
 	o.want(exitDone, `"applied":true`, "apply", definitions(t, "# a comment\n"+slip))
 	o.want(exitDone, "", "view", "create", file(t, slip+" # another"))
+	o.want(exitDone, "Paied", "view", "create", file(t, strings.Replace(slip, "+= 1", "+= 2", 1)))
 	o.want(exitOther, "--accept note:view/v:", "view", "check", file(t, slip))
 
 	o.want(exitDone, "2 rows can no longer be queried", "view", "delete", "pay")
@@ -111,7 +112,7 @@ func TestThePlanFindsWhatASampleMisses(t *testing.T) {
 		for stream := range 100 {
 			drafts := make([]firn.Draft, 10)
 			for j := range drafts {
-				if drafts[j] = (firn.Draft{Type: "Paid", Data: []byte(`{"amount":1,"cents":1}`)}); i == 17 && stream == 11 && j == 9 {
+				if drafts[j] = (firn.Draft{Type: "Paid", Data: []byte(`{"amount":1,"cents":1}`)}); i == 17 && stream == 61 && j == 9 {
 					drafts[j].Data = []byte(`{"amount":900000}`)
 				}
 			}
@@ -122,7 +123,6 @@ func TestThePlanFindsWhatASampleMisses(t *testing.T) {
 	o.want(exitDone, "", "apply", definitions(t, sumView("amount", "")))
 	o.want(exitDone, "929999", "sql", "SELECT sum(sum) FROM pay")
 	next := file(t, sumView("cents", ""))
-	o.want(exitDone, `"sampled":true`, "apply", next, "--dry-run", "--sample")
 	o.want(exitOther, "1 of 3000 rows changes, sum 900009 → 9", "apply", next, "--examples=1")
 	o.want(exitOther, "--accept rows:view/pay", "view", "create", next)
 	o.want(exitDone, "929999", "sql", "SELECT sum(sum) FROM pay")

@@ -130,7 +130,7 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	pastOnly, _ := o.planOf(next...)
 	o.want(exitUsage, "", "apply", dir, "--plan", "")
 	o.want(exitConflict, "", "apply", definitions(t, next[:2]...), "--plan", pastOnly.Fingerprint)
-	o.want(exitDone, "", "apply", definitions(t, "{fold: other, category: other, on: {}}"))
+	o.want(exitDone, "", "apply", definitions(t, "{fold: other, category: parcel, on: {}}"))
 	o.want(exitConflict, "", "apply", dir, "--plan", pastOnly.Fingerprint, "--yes")
 	o.want(exitDone, "", "apply", definitions(t, "{fold: other, absent: true}"))
 
@@ -189,7 +189,7 @@ func TestAProtectionThatStaysNeedsNoConsent(t *testing.T) {
 	step := func(typ, operation string) string {
 		return "{upcaster: u, category: purse, steps: [{type: " + typ + ", from: 1, to: 2, " + operation + "}]}"
 	}
-	o.want(exitDone, `"applied":true`, "apply", "--yes", definitions(t, purse()))
+	o.accepting("apply", definitions(t, purse()))
 	const cents, lost = "rename: {/amount: /cents}", "protection:fold/purse:"
 	inCents := []string{purse("-= $event.data.amount", "-= $event.data.cents"), step("Debited", cents)}
 	for name, c := range map[string]struct {

@@ -54,7 +54,7 @@ func (w wallet) append(events ...string) {
 // release stores 100 in the old shape, and then applies steps and a fold for the new one.
 func (w wallet) release(typ, field string, steps ...string) {
 	w.append(`Paid 1 {"amount":100}`)
-	w.want(exitDone, "", "apply", definitions(w.t, w.fold("Paid", "amount")))
+	w.accepting("apply", definitions(w.t, w.fold("Paid", "amount")))
 	w.accepting("apply", definitions(w.t, w.fold(typ, field), w.upcaster(steps...)))
 }
 
@@ -224,7 +224,7 @@ func testRollbackAdvice(run walletRunner) {
 		w.release("Paid", "cents", toCents)
 		w.append(inCents)
 		w.want(exitOther, "To roll back, add "+w.upcaster(), "apply", definitions(t, "# no more cents\n"+w.fold("Paid", "amount")))
-		if r := w.run("", "apply", w.reverted()); r.status != exitOther || strings.Contains(r.err, "--yes") {
+		if r := w.run("", "apply", w.reverted()); r.status != exitOther || !strings.Contains(r.err, "as the plan says") {
 			t.Errorf("exit %d: %s", r.status, r.err)
 		}
 	})
@@ -277,15 +277,17 @@ func testOtherRollbacks(run walletRunner) {
 		w.release("Paid", "cents", toCents)
 		w.append(inCents)
 		w.want(exitUsage, "roll forward with from: 2, to: 3", "apply", w.reverted(toCents, "{type: Paid, from: 2, to: 1}"))
-		w.want(exitDone, "- "+toAmount, "upcaster", "rollback", w.name, "1", "--dry-run")
-		w.want(exitDone, "- "+toAmount, "upcaster", "delete", w.name)
+		w.want(exitOther, "- "+toAmount, "upcaster", "rollback", w.name, "1", "--dry-run")
+		w.want(exitOther, "- "+toAmount, "upcaster", "delete", w.name)
 	})
 	run("an upcaster for all categories", func(t *testing.T, w wallet) {
 		const steps = "steps: [{type: Sent, from: 1, to: 2, rename: {/a: /b}}]}"
 		w.want(exitDone, "", "apply", definitions(t, "{upcaster: all, "+steps))
 		w.append(`Sent 1 {"a":1}`, `Sent 2 {"b":1}`)
 		w.want(exitOther, "also applies to categories", "apply", definitions(t, "{upcaster: all, category: other, "+steps))
-		w.want(exitDone, "{type: Sent, from: 2, to: 3, rename: {/b: /a}}", "apply", definitions(t, "{upcaster: all, absent: true}"), "--yes")
+		gone := definitions(t, "{upcaster: all, absent: true}")
+		w.want(exitOther, "{type: Sent, from: 2, to: 3, rename: {/b: /a}}", "apply", gone)
+		w.accepting("apply", gone)
 	})
 	run("one event outside the sample", func(t *testing.T, w wallet) {
 		db := servertest.Dial(t, w.addr, client.Options{})
@@ -295,8 +297,8 @@ func testOtherRollbacks(run walletRunner) {
 		appendAll(t, db, 1, []firn.Write{firn.To("pay-1", firn.Any, manyPaid(500)...)}) // a sample has only the start of a stream
 		w.append(inCents)
 		appendAll(t, db, 21, payments(1000, 1))
-		r := w.run("", "apply", w.reverted(), "-o", "text")
-		if !strings.Contains(r.err, "has 1 harmful effect;") || !strings.Contains(r.out, toAmount) {
+		r := w.run("", "apply", w.reverted(), "--sample", "-o", "text")
+		if !strings.Contains(r.err, "found 1 harmful effect;") || !strings.Contains(r.out, toAmount) {
 			t.Errorf("want only the rollback as harmful:\n%s%s", r.out, r.err)
 		}
 	})

@@ -203,7 +203,7 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 		part, line string
 	}{
 		{exitOther, "the effect is unknown", "apply " + dir},
-		{exitDone, `"applied":true`, "apply --yes " + dir},
+		{exitDone, `"applied":true`, "apply --accept unchecked:schema/Paid.1:effect-unknown,unchecked:view/pay:effect-unknown " + dir},
 		{exitDone, `"changes":[]`, "apply " + dir},
 		{exitDone, "pay.yaml", "apply --export " + filepath.Join(t.TempDir(), "out")},
 		{exitDone, `"failed":0`, "view list"},

@@ -24,5 +24,5 @@ func TestAPlanNamesAStreamThatAKeyedViewHasLost(t *testing.T) {
 		t.Errorf("after a delete: %s%s", out.out, out.err)
 	}
 	o.want(exitDone, "loan-3", "truncate", "loan-3", "--before", "1", "--yes")
-	o.want(exitDone, "lacks the truncated or expired events of some streams, first loan-3", "apply", "--dry-run", files)
+	o.want(exitOther, "lacks the truncated or expired events of some streams, first loan-3", "apply", "--dry-run", files)
 }

@@ -105,11 +105,11 @@ func TestChecksOfManyEvents(t *testing.T) {
 	}
 
 	misspelt := file(t, "upcaster: numbers\ncategory: count\nsteps: [{type: counted, from: 1, to: 2, convert: {/n: number}}]\n")
-	if r := o.run("", "upcaster", "check", misspelt); r.status != exitDone || !strings.Contains(r.err, `no event has the type "counted"; did you mean "Counted"?`) {
+	if r := o.run("", "upcaster", "check", misspelt); r.status != exitOther || !strings.Contains(r.err, `no event has the type "counted"; did you mean "Counted"?`) {
 		t.Errorf("with a type that no event has: exit %d: %s", r.status, r.err)
 	}
 	idle := file(t, "upcaster: numbers\ncategory: count\ntags: [{type: Counted, key: k, value: /none}]\n")
-	if r := o.run("", "upcaster", "check", idle); r.status != exitDone || !strings.Contains(r.err, "changes none of 1000 events") {
+	if r := o.run("", "upcaster", "check", idle); r.status != exitOther || !strings.Contains(r.err, "changes none of 1000 events") {
 		t.Errorf("with a path that no event has: exit %d: %s", r.status, r.err)
 	}
 
@@ -122,6 +122,6 @@ func TestChecksOfManyEvents(t *testing.T) {
 		}
 	}
 	// What the upcaster in force cannot show, a fold fails at, too.
-	o.want(0, `"version":1`, "upcaster", "create", steps)
+	o.accepting("upcaster", "create", steps)
 	o.want(1, `"failed":2,"failures":[{"stream":"count-a7","revision":3,"position":144,"type":"Counted","reason":"an event of type`, "fold", "check", fold)
 }

@@ -149,7 +149,7 @@ func TestFoldOfDecimals(t *testing.T) {
 	fold := file(t, "fold: sum\ncategory: acc\ninitial: 0\non: {Paid: . + $event.data / 3}\n")
 	for _, test := range []struct{ amount, words string }{{"0.3", ""}, {"0.6", ""}, {"1", "acc-1 has 0.6333333333333333"}} {
 		c.ok("append", "acc-1", "--type", "Paid", "--data", test.amount)
-		if r := c.run("", "fold", "check", fold); r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
+		if r := c.run("", "fold", "check", fold); (r.status == exitDone) != (test.words == "") || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
 			t.Errorf("with %s: exit %d: %s%s", test.amount, r.status, r.out, r.err)
 		}
 	}
@@ -179,7 +179,7 @@ func TestFoldOfTypesThatNothingHas(t *testing.T) {
 		{"fold: f\ncategory: a\non: {Größer: merge, größer: merge, kleiner: merge}\n", ""},
 	} {
 		r := c.run("", "fold", "check", file(t, test.text))
-		if r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
+		if (r.status == exitDone) != (test.words == "") || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
 			t.Errorf("%s\nexit %d: %swant %q", test.text, r.status, r.err, test.words)
 		}
 	}

@@ -50,8 +50,9 @@ func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
 
 	o.want(0, "", "append", "account-1", "--type", "T", "--tag", "p:1", "--data", `{"n":1}`)
 	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, data: all}]}")
-	o.want(0, "changes numbers", "upcaster", "check", rules)
-	o.want(0, "changes numbers", "apply", rules)
+	o.want(1, "changes numbers", "upcaster", "check", rules)
+	o.want(1, "--accept note:erasing-by-rule-u-changes-numbers-states-fold-account\n", "apply", rules)
+	o.accepting("apply", rules)
 	o.want(exitConflict, "would change the state", "erase", "--subject", "p:1", "--yes")
 	o.want(0, "a forced erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run", "--force")
 }
@@ -63,6 +64,6 @@ func TestAnUpcasterUnderConstraintsNeedsAConfirmation(t *testing.T) {
 	tenfold := file(t, "{upcaster: u, steps: [{type: T, from: 1, to: 2, jq: .n *= 10}]}")
 	for _, command := range [][]string{{"upcaster", "create", tenfold}, {"upcaster", "delete", "u"}, {"apply", tenfold}} {
 		o.want(1, "are upcast differently", command...)
-		o.want(0, "", append(command, "--yes")...)
+		o.accepting(command...)
 	}
 }

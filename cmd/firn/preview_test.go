@@ -115,8 +115,8 @@ func TestUndo(t *testing.T) {
 		{"limit a-1 --max-count 2 --max-age 3d", "state a-1 -o text"},
 		{"limit --category a --max-count 1", "state a-1 -o text"},
 		{"fold delete a", "state a-1 -o text"},
-		{"upcaster create " + file(t, "{upcaster: u, category: a, tags: [{type: C, key: k, value: /k}]}"), "upcaster list"},
-		{"schema create --type C " + file(t, "false"), "schema list"},
+		{"upcaster create " + file(t, "{upcaster: u, category: a, tags: [{type: C, key: k, value: stream}]}"), "upcaster list"},
+		{"schema create --type C " + file(t, "true"), "schema list"},
 		{"group update g --types D --unordered --lease 1m --retry 2s..1h", "group list"},
 		{"group create h --all", "group list"},
 	} {

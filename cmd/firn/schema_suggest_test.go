@@ -18,7 +18,7 @@ func TestSuggestedSchemasCanBeApplied(t *testing.T) {
 {"type":"Closed"}
 {"type":"Scanned","content_type":"text/plain","data_base64":"YW5u"}
 `, "append", "order-1", "--stdin")
-	o.want(exitDone, "", "apply", "--yes", file(t, `{upcaster: u, category: order, tags: [{type: Placed, key: who, value: /customer}],
+	o.accepting("apply", file(t, `{upcaster: u, category: order, tags: [{type: Placed, key: who, value: /customer}],
   steps: [{type: Placed, from: 1, to: 2, rename: {/cust: /customer}}], personal: [{type: Placed, version: 2, subject: who, replace: {/customer: ""}}]}`))
 	o.want(exitNotFound, `did you mean "order"?`, "schema", "suggest", "ordre")
 

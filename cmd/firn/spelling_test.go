@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/firndb/firn"
 )
 
 // A script that still has a spelling of release 0.6 must notice that nothing was done.
@@ -98,6 +100,7 @@ func TestLimit(t *testing.T) {
 func TestSchemaCheck(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
+	c.db.caller = &firn.Caller{Admin: true}
 	c.ok("append", "order-1", "--type", "Placed", "--data", `{"total":1}`)
 	c.ok("append", "order-2", "--type", "Placed", "--schema", "2", "--data", `{}`)
 	c.ok("append", "order-2", "--type", "Paid", "--data", `{}`)
@@ -115,7 +118,7 @@ func TestSchemaCheck(t *testing.T) {
 		t.Errorf("it printed %s", r.out)
 	}
 	c.fails(exitOther, "refuse 1 of 1 event", "schema", "check", path, "--type", "Placed", "--version", "2")
-	c.fails(exitDone, "no events were checked", "schema", "check", path, "--type", "Plaecd")
+	c.fails(exitOther, "no events were checked", "schema", "check", path, "--type", "Plaecd")
 	c.fails(exitUsage, "--type is required", "schema", "create", path)
 	c.fails(exitUsage, "--version 0 is out of range", "schema", "create", path, "--type", "Placed", "--version", "0")
 }

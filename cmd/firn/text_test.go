@@ -87,7 +87,7 @@ func TestDataCannotImitateOutput(t *testing.T) {
 	shows(`+ /k\u202e\u200b`, "diff", "a-1", "start", "end")
 	shows(`no\u000aok true`, "bisect", "a-1", "--where", "error(.why)")
 	shows(`no\u000aok true`, "fold", "check", "-")
-	o.want(exitDone, "", "fold", "create", file(t, fold))
+	o.accepting("fold", "create", file(t, fold))
 	shows(fold, "fold", "show", "f")
 	o.want(exitDone, "", "schema", "create", file(t, `{"additionalProperties":{"type":"string"}}`), "--type", "S", "--version", "1")
 	shows(`"/a\nok true"`, "append", "s-1", "--type", "S", "--data", `{"a\nok true":1}`)

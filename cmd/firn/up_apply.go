@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/dirwatch"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/shell"
 )
 
 // upDeployer deploys the files of --apply to the cluster that firn up has started.
@@ -178,5 +179,9 @@ func (d *upDeployer) confirm(s *session, review deploy.Review) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%w to firn up", review.Err())
+	words := []string{"up"}
+	if d.watcher != nil { // the cluster keeps running
+		words = []string{"apply", d.options.apply, "--addr", d.addr}
+	}
+	return fmt.Errorf("%w to %s", review.Err(), shell.Command(words))
 }

@@ -168,7 +168,18 @@ func TestUpApplyUsesOnlyItsOwnCluster(t *testing.T) {
 	u.says("give firn up a --token-file")
 	u = startUp(t, false, nil, "--apply", dir, "--dir", data, "--token-file", file(t, admin.Token))
 	u.ends(exitOther)
-	u.says("changes, in sum", "start firn up without --apply", "--yes --addr 127.0.0.1:", "--token-file")
+	u.says("changes, in sum", "add --accept rows:view/pay to firn up")
+	u = startUp(t, false, nil, "--apply", dir, "--dir", data, "--token-file", file(t, admin.Token), "--accept", "rows:view/pay")
+	u.ready().want(exitDone, "22", "sql", "SELECT sum FROM pay", "--token", admin.Token)
+}
+
+func TestUpTempStopsAtALikelyMistake(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	saveFile(t, dir, "pay.yaml", `{fold: f, category: pay, on: {Placed: '.status = "placed"', Paid: '.late = (.status == "plcaed")'}}`)
+	u := startUp(t, false, nil, "--apply", dir, "--temp")
+	u.ends(exitOther)
+	u.says("--accept note:fold/f:")
 }
 
 func TestUpWatchOutlastsBrokenFiles(t *testing.T) {
@@ -229,7 +240,7 @@ func TestUpWatchAsksBeforeHarm(t *testing.T) {
 	saveFile(t, dir, "pay.yaml", viewWithSum("33"))
 	u.says("11 → 33", "[y/N]")
 	u.types("n")
-	u.says("--yes --addr " + own.addr)
+	u.says("--accept rows:view/pay to firn apply", "--addr "+own.addr)
 
 	saveFile(t, dir, "pay.yaml", viewWithSum("44"))
 	u.says("11 → 44", "[y/N]")
@@ -241,5 +252,5 @@ func TestUpWatchAsksBeforeHarm(t *testing.T) {
 	u.ends(exitDone)
 
 	u = startUp(t, true, nil, "--apply", dir, "--watch", "--dir", data, "--stop-on-stdin-close")
-	u.says("44 → 55", "--yes --addr "+u.ready().addr)
+	u.says("44 → 55", "--addr "+u.ready().addr)
 }

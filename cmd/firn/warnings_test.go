@@ -232,10 +232,10 @@ func TestNotesFollowUpcasters(t *testing.T) {
 		t.Errorf("without a terminal: %s%s", r.out, r.err)
 	}
 	o.want(exitOther, "nothing was changed", "apply", dir, "--yes")
-	o.want(exitDone, `"applied":true`, "apply", dir, "--yes")
+	o.accepting("apply", dir)
 
 	reverted := definitions(t, fold)
-	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
+	o.want(exitOther, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
 	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code")
 	for source, status := range map[string]int{"category: invoice": exitDone, "category: [invoice, order]": exitOther} {
 		view := "{view: v, " + source + ", initial: {n: 0}, columns: {n: integer}}"

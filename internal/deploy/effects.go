@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"iter"
 	"runtime"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -56,6 +58,9 @@ func NewTrial(ctx context.Context, store Store, parsers Parsers) (Trial, error) 
 func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition, o Options) (*dryrun.Effects, error) {
 	change := t.change(store, next, &o)
 	effects, err := dryrun.Compare(ctx, store, change, t.options(&o))
+	if err == nil && !o.Check {
+		err = t.excuseKnown(ctx, store, effects, o)
+	}
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {
 		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)
 	}
@@ -63,6 +68,32 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 		return effects, err
 	}
 	return effects, t.addRollbacks(ctx, store, effects, change, &o)
+}
+
+// excuseKnown turns the likely mistakes that the definitions in force have too into plain notes. Like
+// earlier failures, they are no effect of the change, and must not stop every later one.
+func (t Trial) excuseKnown(ctx context.Context, store Store, effects *dryrun.Effects, o Options) error {
+	isAbout := func(d firn.Definition, note string) bool { return strings.HasPrefix(note, subjectOf(&d)+": ") }
+	noted := slices.DeleteFunc(t.state.definitions(Kind.isDefinition), func(d firn.Definition) bool {
+		return !slices.ContainsFunc(effects.Warnings, func(note string) bool { return isAbout(d, note) })
+	})
+	if len(noted) == 0 {
+		return nil
+	}
+	o.Check = true
+	before, err := dryrun.Compare(ctx, store, t.change(store, noted, &o), t.options(&o))
+	if err != nil {
+		return err
+	}
+	known := Acceptance{}.Review(nil, before.Warnings).Warnings
+	effects.Warnings = slices.DeleteFunc(effects.Warnings, func(note string) bool {
+		isKnown := slices.Contains(known, dryrun.NoteName(note))
+		if isKnown {
+			effects.Notes = append(effects.Notes, note)
+		}
+		return isKnown
+	})
+	return nil
 }
 
 func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {

@@ -35,7 +35,11 @@ func (f *Finding) CoveredBy() []string {
 
 // NoteName returns the name of a note that begins with its subject, such as note:view/pay:no-rule-touched.
 func NoteName(note string) string {
+	const subjectWordsMax = 5
 	subject, text, _ := strings.Cut(note, ": ")
+	if len(strings.Fields(subject)) > subjectWordsMax { // it has none
+		return "note:" + gist(note)
+	}
 	return nameFor("note", subject) + ":" + gist(text)
 }
 
