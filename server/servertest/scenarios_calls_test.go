@@ -220,7 +220,7 @@ func (p *scenarioPlayer) declare(s *scenarioStep) (any, error) {
 		return nil, err
 	}
 	d = versions[len(versions)-1]
-	if string(d.Source) != s.Source {
+	if !slices.ContainsFunc(versions, func(v firn.Definition) bool { return string(v.Source) == s.Source }) {
 		d, err = p.db.Define(p.ctx, class, s.Name, []byte(s.Source), firn.At(firn.Revision(d.Version)))
 	}
 	return jsonObject{"version": d.Version}, err

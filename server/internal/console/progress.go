@@ -5,6 +5,8 @@ import (
 	"net/http"
 )
 
+var progressEvery = "1s"
+
 // showProgress begins the page before its content is known, and adds a line that replaces the last one.
 // It is called only if a plan takes over a second, so a quick answer keeps its status.
 func (v *visit) showProgress(text string) {

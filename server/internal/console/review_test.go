@@ -16,7 +16,7 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-const stalePlan = "has changed since you saw the plan"
+const stalePlan = "the plan has changed since you saw it"
 
 var checkbox = regexp.MustCompile(`name="accept" value="([^"]*)"`)
 
@@ -108,7 +108,7 @@ func TestEachLikelyMistakeHasItsCheckbox(t *testing.T) {
 	cluster := servertest.Start(t, 1)
 	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
 	u.write("wallet-1", `{"cents":1}`)
-	const view = "{view: wallet, category: wallet, on: {Noted: .n = $event.data.cent, Notedd: .n = 0}, columns: {n: integer}}"
+	const view = "{view: wallet, category: wallet, on: {Noted: .n = $event.data.cent | .m = $event.data.centz}, columns: {n: integer, m: integer}}"
 	asked := u.get("editor?kind=views").submit("source", view, "do", "save").has("likely mistake", "did you mean", "Save anyway")
 	boxes := checkbox.FindAllStringSubmatch(asked.html, -1)
 	asked.check(len(boxes) > 1, "several checkboxes")

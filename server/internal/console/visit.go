@@ -119,7 +119,7 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 		r.Header.Set("Authorization", "Bearer "+v.token)
 	}
 	if v.plans {
-		r.Header.Set(jsonapi.ProgressHeader, "1s")
+		r.Header.Set(jsonapi.ProgressHeader, progressEvery)
 	}
 	w := response{header: http.Header{}, status: http.StatusOK, progress: v.showProgress}
 	v.api.ServeHTTP(&w, r)

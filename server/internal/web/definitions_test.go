@@ -139,7 +139,7 @@ func TestAPlanHasTheCallersPermissions(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.send("POST /v1/append", payment).wants(t, 200)
-	addUser(t, d.store, "root", firn.UserChange{Admin: new(true)})
+	addUser(t, d.store, "root", firn.UserChange{Role: firn.RoleAdmin})
 	user := func(name, prefix string) string {
 		return addUser(t, d.store, name, firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightDefine}, {Rights: firn.RightRead, Prefix: prefix}}})
 	}

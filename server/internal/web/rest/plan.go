@@ -28,7 +28,7 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Re
 		return nil, err
 	}
 	defer end()
-	o.Sample, o.Examples = r.Sample, planExamples
+	o.Sample = r.Sample
 	plan, err := c.Guard.Plan(ctx, deploy.File{Path: "source", Text: []byte(r.Source)}, o)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
@@ -46,7 +46,7 @@ func (c *Call) beginPlan(ctx context.Context) (_ deploy.Options, end func(), err
 			c.SetProgress(fmt.Sprintf("%s: %d%%", subject, min(100, 100*done/max(total, 1))))
 		}
 	}
-	return deploy.Options{Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
+	return deploy.Options{Examples: planExamples, Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
 }
 
 // requireAccepted refuses a plan with anything that is not accepted. A name that the plan lacks does

@@ -9,7 +9,6 @@ import io.github.firndb.Point;
 import io.github.firndb.Position;
 import io.github.firndb.Query;
 import io.github.firndb.Revision;
-import io.github.firndb.Warning;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.error.AlreadyExistsException;
 import io.github.firndb.error.ForbiddenException;
@@ -23,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -104,15 +102,16 @@ class GroupsTest {
 
   @Test
   void leavesManagedGroupAlone(@TempDir Path definitions) throws IOException {
-    Files.writeString(definitions.resolve("mail.yaml"), "group: mail\ncategory: letter\n");
+    Files.writeString(
+        definitions.resolve("mail.yaml"), "group: mail\ncategory: letter\nmax_attempts: 3\n");
     firn.server().run("apply", "--yes", definitions.toString());
-    List<Warning> warnings = new ArrayList<>();
-    try (Firn client = firn.server().clientBuilder().onWarning(warnings::add).build()) {
-      var before = client.head();
-      client.groups().declare(Group.named("mail").category("letter").maxAttempts(2));
-      assertThat(client.head()).isEqualTo(before);
-    }
-    assertThat(warnings).map(Warning::kind).containsExactly("managed_definition");
+    Files.writeString(
+        definitions.resolve("mail.yaml"), "group: mail\ncategory: letter\nmax_attempts: 4\n");
+    firn.server().run("apply", definitions.toString());
+    Group mail = Group.named("mail").category("letter");
+    assertThat(writes(mail.maxAttempts(3))).isFalse();
+    assertThatThrownBy(() -> writes(mail.maxAttempts(2)))
+        .hasMessageContaining("firn apply manages");
   }
 
   @Test
