@@ -76,9 +76,9 @@ type Event struct {
 	// today.
 	TypesBetween []string
 
-	// Rounded says that an upcaster has lost digits while it computed Data. The deliveries of a
-	// consumer group do not have this mark.
-	Rounded bool
+	// LostDigits is for the node's own use, and no client gets it: a lenient upcaster has lost
+	// digits of Data. Constraints and decimal columns refuse such data.
+	LostDigits bool
 
 	// Fault says why upcasting failed; Type, Schema and Data are then as stored.
 	// It is nil if upcasting succeeded or was not needed.

@@ -47,9 +47,7 @@ type StreamState struct {
 	Open    bool     // the query named a moment, and events with a time up to it may still be appended
 	Partial bool     // the stream's first events are hidden, and the state was computed without them
 
-	// Rounded says that a rule or an upcaster has lost digits at one of the events, as in 10 / 3. The
-	// mark stays for all later states. Definitions with binary numbers never set it.
-	Rounded bool `wire:"optional"`
+	_ bool `wire:"optional"`
 
 	// Warnings say why the state of a query with Occurred may differ from what was true then.
 	Warnings []string `wire:"-,optional,max=stateWarningsMax"`

@@ -28,8 +28,12 @@ type Snapshot struct {
 	Version  FoldVersion
 	Revision Revision // of the last event that is in the state
 	State    []byte   // the store does not interpret it
-	Partial  bool     `wire:"4"`        // the stream's first events were hidden when the state was made
-	Rounded  bool     `wire:"optional"` // as in [StreamState]
+	Partial  bool     `wire:"4"` // the stream's first events were hidden when the state was made
+	_        bool     `wire:"optional"`
+
+	// LostDigits is for the node's own use: a lenient rule or upcaster has lost digits on the way to
+	// State. It is stored only because the verify of release 0.6 reports a snapshot without it as corrupt.
+	LostDigits bool `wire:"-"`
 
 	// ReadAt is [Loaded.Position] of the load with which the state began. If events of the stream
 	// were erased after it, the state may hold their values, and the snapshot is not kept. Only

@@ -80,7 +80,7 @@ type SQLResult struct {
 //
 // Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
 type SQLWarning struct {
-	// `failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`,
+	// `failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision`,
 	// `statement` or `measurement`. The last never fails a query. Later releases may add kinds
 	Kind    SQLWarningKind `json:"kind"`
 	Message string         `json:"message"` // The cause, and what to do
@@ -94,7 +94,6 @@ const (
 	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
 	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
 	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key
-	WarnRoundedRows   SQLWarningKind = "rounded_rows"   // rows of a view have lost digits, in a rule or in a column
 	WarnOutdatedView  SQLWarningKind = "outdated_view"  // an earlier release has folded a view's rows, and it is not yet built again
 	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type

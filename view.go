@@ -63,11 +63,11 @@ type View struct {
 	Building *ViewBuild `json:"building,omitzero"` // nil if no version is being built
 	Trouble  string     `json:"trouble,omitzero"`  // Why the view is not making progress on this node
 
-	Partial      uint64 `json:"partial" wire:"11.0"`                   // Rows that lack the beginning of a stream
-	Keyless      uint64 `json:"keyless" wire:"11.1"`                   // Events that have a rule but no key, and so are in no row
-	FirstKeyless string `json:"first_keyless,omitzero" wire:"11.2"`    // A readable description of the first keyless event
-	Outdated     bool   `json:"outdated,omitzero" wire:"11.3"`         // The rows were built by an earlier release, and the node is rebuilding them
-	Rounded      bool   `json:"rounded,omitzero" wire:"11.4,optional"` // Some rows have lost digits
+	Partial      uint64 `json:"partial" wire:"11.0"`                // Rows that lack the beginning of a stream
+	Keyless      uint64 `json:"keyless" wire:"11.1"`                // Events that have a rule but no key, and so are in no row
+	FirstKeyless string `json:"first_keyless,omitzero" wire:"11.2"` // A readable description of the first keyless event
+	Outdated     bool   `json:"outdated,omitzero" wire:"11.3"`      // The rows were built by an earlier release, and the node is rebuilding them
+	_            bool   `wire:"11.4,optional"`
 
 	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
 	FirstTruncated string `json:"first_truncated,omitzero" wire:"14,optional"`
@@ -87,7 +87,7 @@ type View struct {
 func (v *View) Gaps() ViewGaps {
 	return ViewGaps{
 		Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless,
-		FirstTruncated: v.FirstTruncated, Outdated: v.Outdated, Rounded: v.Rounded,
+		FirstTruncated: v.FirstTruncated, Outdated: v.Outdated,
 	}
 }
 
@@ -156,7 +156,6 @@ type ViewGaps struct {
 	FirstTruncated string
 
 	Outdated bool // see [WarnOutdatedView]
-	Rounded  bool // see [WarnRoundedRows]
 }
 
 // Warnings returns a warning for each kind of gap.
@@ -173,10 +172,6 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	if g.Keyless > 0 {
 		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
 			view, counted(g.Keyless, "event"), g.FirstKeyless)
-	}
-	if g.Rounded {
-		warn(WarnRoundedRows, "the view %s has rounded rows: a rule or an upcaster has lost digits, or a number is too long for its column; the column _rounded says which. "+
-			"If that is intended, round in the rule, as in (.total / 3 | round(2))", view)
 	}
 	if g.Outdated {
 		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)

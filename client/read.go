@@ -86,8 +86,6 @@ type decoder struct {
 	faults map[firn.Position]*firn.Error  // of events that will follow; nil: none
 	names  map[firn.Position]wire.Renamed // their former names, where they were renamed; nil: none
 	events int                            // decoded so far
-
-	rounded map[firn.Position]bool // see [firn.Event]
 }
 
 // eventsAtOnce is after how many events a reader yields the processor. A large
@@ -101,7 +99,7 @@ const (
 
 // release returns a decoder to the pool.
 func (d *decoder) release() {
-	d.frame, d.faults, d.names, d.rounded = wire.EventsReader{}, nil, nil, nil // releases the memory of the last frame
+	d.frame, d.faults, d.names = wire.EventsReader{}, nil, nil // releases the memory of the last frame
 	d.events = 0
 	decoders.Put(d)
 }
@@ -120,10 +118,6 @@ func (d *decoder) fault(body []byte) error {
 	for _, e := range m.Renamed {
 		d.names[e.Position] = e
 	}
-	d.rounded = make(map[firn.Position]bool, len(m.Rounded))
-	for _, position := range m.Rounded {
-		d.rounded[position] = true
-	}
 	return nil
 }
 
@@ -135,7 +129,7 @@ func (d *decoder) decode(stream string, record []byte) (firn.Event, error) {
 	e, err := d.event.Event(stream, record)
 	if d.faults != nil {
 		names := d.names[e.Position]
-		e.StoredType, e.TypesBetween, e.Rounded = names.StoredType, names.TypesBetween, d.rounded[e.Position]
+		e.StoredType, e.TypesBetween = names.StoredType, names.TypesBetween
 		if e.Fault = d.faults[e.Position]; e.Fault != nil {
 			e.Fault.Stream = stream
 		}

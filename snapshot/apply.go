@@ -78,7 +78,7 @@ func (s *treeState) apply(e *firn.Event) error {
 		return err
 	}
 	s.tree.Merge(&patch)
-	s.rounded = s.rounded || e.Rounded
+	s.rounded = s.rounded || e.LostDigits
 	// Merging adds at most the size of the data and a comma. The state is only
 	// measured if that bound exceeds the limit.
 	if s.most += len(e.Data) + 1; s.most > firn.SnapshotBytesMax {
@@ -133,7 +133,7 @@ func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) (er
 	} else {
 		err = s.fold.applyRule(ctx, &s.value, e, values)
 	}
-	if s.value.Rounded() || e.Rounded && s.fold.HasRule(e) {
+	if s.value.Rounded() || e.LostDigits && s.fold.HasRule(e) {
 		s.rounded = true
 	}
 	return err

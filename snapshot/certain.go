@@ -14,7 +14,7 @@ func (d *Declared) CertainRefusal(ctx context.Context, e *firn.Event) *Refusal {
 	_, err := d.Check(ctx, nil, e)
 	refused, ok := errors.AsType[*Refusal](err)
 	r := d.rule(e)
-	if !ok || e.Fault != nil || e.Rounded || r.text == fail || checkUnambiguous(e) != nil {
+	if !ok || e.Fault != nil || e.LostDigits || r.text == fail || checkUnambiguous(e) != nil {
 		return refused
 	}
 	event, err := EventValue(e)

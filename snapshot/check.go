@@ -45,7 +45,7 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 	switch {
 	case e.Fault != nil:
 		return nil, refusal(ctx, "", errors.New(e.Fault.Message)) // without its position
-	case e.Rounded:
+	case e.LostDigits:
 		return nil, refusal(ctx, "", errUpcasterRounded)
 	case state == nil:
 		state = d.initial

@@ -136,7 +136,7 @@ func TestAConstraintCannotChangeTheStateForTheNext(t *testing.T) {
 func TestCheckRefusesWhatUpcastersHaveSpoiled(t *testing.T) {
 	fold := decimalFold(t, accountFold)
 	rounded, failed := newEvent("Credited", `{"amount":1}`), newEvent("Credited", `{"amount":1}`)
-	rounded.Rounded, failed.Fault = true, firn.Errorf(firn.ErrProgram, "it could not be upcast")
+	rounded.LostDigits, failed.Fault = true, firn.Errorf(firn.ErrProgram, "it could not be upcast")
 	if got := outcome(t, fold, `{"balance":0}`, rounded); !strings.HasPrefix(got, "refused: an upcaster has lost digits") {
 		t.Error(got)
 	}
@@ -211,7 +211,7 @@ func TestCheckGivesTheBytesOfCompute(t *testing.T) {
 				for i := 0; i < len(stored) && yield(stored[i], nil); i++ {
 				}
 			})
-			if err != nil || wantErr != nil || want.Rounded || !bytes.Equal(next, want.State) {
+			if err != nil || wantErr != nil || want.LostDigits || !bytes.Equal(next, want.State) {
 				t.Fatalf("seed %d: %s\n%s %s on %s gives %s, %v; want %s, %v", seed, text, e.Type, e.Data, before, next, err, want.State, wantErr)
 			}
 			accepted++

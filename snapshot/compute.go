@@ -17,7 +17,8 @@ type Computed struct {
 	Revision firn.Revision // of the last event that is in the state
 	Events   int           // number of events that were applied after the snapshot
 	Partial  bool          // as in [firn.Loaded]; Compute cannot know it, and leaves it to its caller
-	Rounded  bool          // as in [firn.StreamState]
+
+	LostDigits bool // as in [firn.Snapshot]
 
 	// Of the last event; zero if no event was applied, because a snapshot does not
 	// have them.
@@ -61,7 +62,6 @@ func (c Computed) Continue(ctx context.Context, f Fold, events iter.Seq2[firn.Ev
 		c.Empty, c.Revision, c.Position, c.Time = false, e.Revision, e.Position, e.Time
 		c.Events++
 	}
-	c.Rounded = c.Rounded || Rounded(s)
 	c.State, err = s.JSON()
 	return c, err
 }
@@ -72,7 +72,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 	c := Computed{Empty: from == nil}
 	var start []byte
 	if from != nil {
-		c.Revision, c.Rounded = from.Revision, from.Rounded
+		c.Revision, c.LostDigits = from.Revision, from.LostDigits
 		if start = from.State; start == nil {
 			start = []byte{} // an empty state in a snapshot is damage; nil would mean the initial state
 		}
@@ -104,7 +104,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 			}
 		}
 	}
-	c.Rounded = c.Rounded || Rounded(s)
+	c.LostDigits = c.LostDigits || Rounded(s)
 	c.State, err = s.JSON()
 	return c, err
 }

@@ -51,7 +51,7 @@ func (p Policy) Due(events, eventBytes, stateBytes int) bool {
 func (p Policy) Keep(ctx context.Context, f Fold, version firn.FoldVersion, loaded firn.Loaded, save func(firn.Snapshot) error) (Computed, error) {
 	since, bytes, size, rounded := 0, 0, 0, false
 	if loaded.Snapshot != nil {
-		size, rounded = len(loaded.Snapshot.State), loaded.Snapshot.Rounded
+		size, rounded = len(loaded.Snapshot.State), loaded.Snapshot.LostDigits
 	}
 	return compute(ctx, f, loaded.Snapshot, loaded.Events, func(e *firn.Event, s State) error {
 		since, bytes = since+1, bytes+len(e.Data)
@@ -68,7 +68,7 @@ func (p Policy) Keep(ctx context.Context, f Fold, version firn.FoldVersion, load
 		since, bytes = 0, 0
 		return save(firn.Snapshot{
 			Stream: e.Stream, Fold: f.Name(), Version: version, Revision: e.Revision, State: state,
-			Partial: loaded.Partial, Rounded: rounded || Rounded(s), ReadAt: loaded.Position,
+			Partial: loaded.Partial, LostDigits: rounded || Rounded(s), ReadAt: loaded.Position,
 		})
 	})
 }

@@ -120,7 +120,7 @@ func (r *Registry) Upcast(ctx context.Context, e *firn.Event) (bool, error) {
 		return false, err
 	}
 	e.StoredType, e.TypesBetween = rules.storedName(e.Type, out.Type), rules.namesBetween(e.Type, e.Schema)
-	e.Type, e.Schema, e.Data, e.Rounded = out.Type, out.Schema, out.Data, e.Rounded || out.Rounded
+	e.Type, e.Schema, e.Data, e.LostDigits = out.Type, out.Schema, out.Data, e.LostDigits || out.Rounded
 	return true, nil
 }
 

@@ -20,7 +20,7 @@ type Shape struct {
 	Schema      uint32
 	ContentType string // never changes
 	Data        []byte
-	Rounded     bool // see [firn.Event]
+	Rounded     bool // see LostDigits in [firn.Event]
 }
 
 // Rules are the steps for one category. They are immutable and safe for

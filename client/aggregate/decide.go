@@ -156,7 +156,7 @@ func (r *Repository[S]) keep(ctx context.Context, a *Aggregate[S]) {
 	state, err := r.kind.encode(a.State)
 	if err == nil {
 		err = r.snapshots.SaveSnapshot(ctx, firn.Snapshot{
-			Stream: a.Stream, Fold: fold, Version: a.version, Revision: a.Revision, State: state, Partial: a.Partial, Rounded: a.Rounded, ReadAt: a.readAt,
+			Stream: a.Stream, Fold: fold, Version: a.version, Revision: a.Revision, State: state, Partial: a.Partial, ReadAt: a.readAt,
 		})
 	}
 	if err == nil {

@@ -23,9 +23,6 @@ type Aggregate[S any] struct {
 	// after a delete.
 	Partial bool
 
-	// Rounded says that an upcaster, or the declared fold, has lost digits on the way to State.
-	Rounded bool
-
 	expect  firn.Expectation // that nothing was appended since
 	tail    int              // number of events applied since the snapshot, or since the beginning
 	version firn.FoldVersion // the version to save a snapshot with
@@ -98,7 +95,7 @@ func (r *Repository[S]) load(ctx context.Context, a *Aggregate[S], at firn.Point
 		if err != nil {
 			return fmt.Errorf("the snapshot of %s at revision %d cannot be read (was Version changed with the state?): %w", a.Stream, s.Revision, err)
 		}
-		a.State, a.Exists, a.Revision, a.Rounded = state, true, s.Revision, s.Rounded
+		a.State, a.Exists, a.Revision = state, true, s.Revision
 	}
 	return r.applyAll(ctx, a, unapplied{loaded.Events, loaded.Revision, loaded.Partial})
 }
@@ -176,7 +173,6 @@ func (r *Repository[S]) apply(a *Aggregate[S], e firn.Event) error {
 		return err
 	}
 	a.State, a.Exists, a.Revision, a.expect = state, true, e.Revision, firn.At(e.Revision)
-	a.Rounded = a.Rounded || e.Rounded
 	a.tail++
 	return nil
 }

@@ -29,7 +29,7 @@ func (r *Repository[S]) loadFold(ctx context.Context, a *Aggregate[S], at firn.P
 	if a.State, err = r.kind.decode(s.State); err != nil {
 		return firn.Errorf(firn.ErrProgram, "the state of %s from the fold %s does not fit the aggregate's type: %v", a.Stream, s.Fold, err)
 	}
-	a.Exists, a.Revision, a.Partial, a.Rounded = !s.Empty, s.Revision, s.Partial, s.Rounded
+	a.Exists, a.Revision, a.Partial = !s.Empty, s.Revision, s.Partial
 	return nil
 }
 

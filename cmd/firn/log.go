@@ -149,9 +149,6 @@ func changes(s *session, q firn.Query, name string) (iter.Seq2[history.Entry, er
 	if err != nil {
 		return nil, err
 	}
-	if end.Rounded {
-		s.printNotes([]string{roundedNote(end.Stream)})
-	}
 	first := q
 	first.Bound, first.Limit = firn.PositionPoint(end.Past), 1
 	if end.Empty {
@@ -216,14 +213,14 @@ type statesOfNode struct {
 // State is [history.Source.State].
 func (n *statesOfNode) State(ctx context.Context, end uint64) (snapshot.Computed, error) {
 	if end > uint64(n.end.Revision) {
-		return snapshot.Computed{State: n.end.State, Revision: n.end.Revision, Partial: n.end.Partial, Rounded: n.end.Rounded}, nil
+		return snapshot.Computed{State: n.end.State, Revision: n.end.Revision, Partial: n.end.Partial}, nil
 	}
 	q := firn.StateQuery{Stream: n.query.Stream, Fold: n.fold, At: firn.StartPoint(), Consistency: n.query.Consistency}
 	if end > uint64(n.end.Begun) {
 		q.At = firn.RevisionPoint(firn.Revision(end - 1))
 	}
 	state, err := n.s.db.State(ctx, q)
-	return snapshot.Computed{State: state.State, Empty: state.Empty, Revision: state.Revision, Partial: state.Partial, Rounded: state.Rounded}, err
+	return snapshot.Computed{State: state.State, Empty: state.Empty, Revision: state.Revision, Partial: state.Partial}, err
 }
 
 // Events is [history.Source.Events].

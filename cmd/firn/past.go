@@ -30,19 +30,12 @@ func (s *session) notePast(at firn.Point, state *firn.StreamState) error {
 	if state.Partial {
 		notes = append(notes, fmt.Sprintf("the beginning of %q is hidden, by a truncation or a retention policy, and is not in its state", state.Stream))
 	}
-	if state.Rounded {
-		notes = append(notes, roundedNote(state.Stream))
-	}
 	for _, note := range notes {
 		if _, err := fmt.Fprintf(s.err, "firn: %s\n", note); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func roundedNote(stream string) string {
-	return fmt.Sprintf("the state of %q is rounded: a rule or an upcaster has lost digits. If that is intended, round in the rule, as in (.total / 3 | round(2))", stream)
 }
 
 // placeFields say where in its stream a state is, null for one without an event.

@@ -58,9 +58,6 @@ func runState(s *session, q firn.StateQuery) error {
 	fields := append(placeFields(&state), indented(s.print, "state", state.State))
 	if s.print.Format == "json" { // the other formats have the note
 		fields = append(fields, output.Bool("partial", state.Partial))
-		if state.Rounded {
-			fields = append(fields, output.Bool("rounded", true))
-		}
 		if len(state.Warnings) > 0 {
 			fields = append(fields, list("warnings", state.Warnings))
 		}

@@ -37,7 +37,7 @@ type SnapshotMarks byte
 const (
 	MarkPartial SnapshotMarks = 1 // the stream's beginning was hidden
 	MarkExact   SnapshotMarks = 2 // by rules or upcasters whose results have changed with VersionExactRules
-	MarkRounded SnapshotMarks = 4 // they have lost digits
+	MarkRounded SnapshotMarks = 4 // they have lost digits; see [firn.Snapshot]
 
 	allMarks = MarkPartial | MarkExact | MarkRounded
 )

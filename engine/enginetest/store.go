@@ -174,7 +174,7 @@ func (s *Store) Head(ctx context.Context, c firn.Consistency) (firn.Position, ti
 func (s *Store) SaveSnapshot(ctx context.Context, kept firn.Snapshot) error {
 	_, err := s.one(ctx, &command.Snapshot{
 		Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
-		Revision: kept.Revision, Partial: kept.Partial, Rounded: kept.Rounded, State: kept.State, ReadAt: kept.ReadAt,
+		Revision: kept.Revision, Partial: kept.Partial, Rounded: kept.LostDigits, State: kept.State, ReadAt: kept.ReadAt,
 	})
 	return err
 }

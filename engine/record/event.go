@@ -79,7 +79,7 @@ type Stored struct {
 
 	StoredType   string      // see [firn.Event]
 	TypesBetween []string    // likewise
-	Rounded      bool        // likewise
+	LostDigits   bool        // likewise
 	Fault        *firn.Error // why it could not be converted to the current schema; nil: no error
 }
 
@@ -87,7 +87,7 @@ type Stored struct {
 // keep the event.
 func (d *Decoder) Stored(s *Stored) (firn.Event, error) {
 	e, err := d.Event(s.Stream, bytes.Clone(s.Bytes))
-	e.StoredType, e.TypesBetween, e.Rounded, e.Fault = s.StoredType, s.TypesBetween, s.Rounded, s.Fault
+	e.StoredType, e.TypesBetween, e.LostDigits, e.Fault = s.StoredType, s.TypesBetween, s.LostDigits, s.Fault
 	return e, err
 }
 

@@ -50,7 +50,7 @@ func TestEachChangedFieldIsNamed(t *testing.T) {
 	a.change("gone-1", firn.Delete{})
 	a.append(1, 1, "last-1")
 	a.seal()
-	notStored := []string{"StoredType", "TypesBetween", "Rounded", "Fault"}
+	notStored := []string{"StoredType", "TypesBetween", "LostDigits", "Fault"}
 	for field := range reflect.TypeFor[firn.Event]().Fields() {
 		if slices.Contains(notStored, field.Name) {
 			continue

@@ -3,11 +3,11 @@ package wire
 import "github.com/firndb/firn"
 
 // Faults precedes an Events frame if upcasting failed for some of its events, or
-// has renamed or rounded some. Those for which it failed come in their stored shape.
+// has renamed some. Those for which it failed come in their stored shape.
 type Faults struct {
 	Faults  []ShownFault
 	Renamed []Renamed       `wire:"optional"`
-	Rounded []firn.Position `wire:"optional"` // see [firn.Event]
+	_       []firn.Position `wire:"optional"`
 }
 
 // ShownFault says why upcasting failed for one event.

@@ -30,6 +30,8 @@ import (
 //	optional    the array ends before it, if it and all later fields are zero
 //	7, or 7.2   its index in the array, or in a nested one. Other fields take the free places in order
 //	only=A B.C  of this struct's fields of version 1, these are sent, in this order
+//
+// A field named _ keeps the place of one that is no longer used. It is written as zero, and ignored.
 type Layout struct {
 	Name   string       // of the struct's field
 	Type   reflect.Type // nil: a nested array of fields of the enclosing struct

@@ -20,7 +20,7 @@ type Loaded struct {
 	Position firn.Position
 	Open     bool
 	Partial  bool
-	Snapshot *firn.Snapshot `wire:"only=Fold Revision Partial State Rounded"` // without stream and version, which are those of the request
+	Snapshot *firn.Snapshot `wire:"only=Fold Revision Partial State _"` // without stream and version, which are those of the request
 }
 
 func (*Loaded) Kind() Kind { return KindLoaded }

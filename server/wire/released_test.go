@@ -5,6 +5,7 @@ package wire_test
 import (
 	"bytes"
 	"errors"
+	"os"
 	"path/filepath"
 	"reflect"
 	"testing"
@@ -39,6 +40,9 @@ func TestReleasedMessages(t *testing.T) {
 		}
 		if err != nil || h.Kind.String() != keys["message"] {
 			t.Errorf("%s was a %s, and is read as %v: %v", name, keys["message"], h.Kind, err)
+			continue
+		}
+		if _, err := os.Stat(filepath.Join(unusedFields, name)); err == nil {
 			continue
 		}
 		_, today := readVector(t, filepath.Join("testdata", name))

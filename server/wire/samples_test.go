@@ -517,11 +517,6 @@ func samples() []sample {
 			Kind: firn.ErasureMark, At: 8578, History: otherID, Stream: "order-42", Time: someTime, Actor: "ann",
 			Erased: &firn.Erased{Erasure: someID, Subject: "customer:78", First: 1, Last: 3},
 		}}}},
-		{"save-snapshot-rounded", 97, &wire.SaveSnapshot{Snapshot: firn.Snapshot{Stream: "cart-7", Fold: "cart", Version: someFold, State: []byte("{}"), Rounded: true}}},
-		{"loaded-rounded", 96, &wire.Loaded{Version: someFold, Revision: 120, Snapshot: &firn.Snapshot{Fold: "cart", Revision: 99, State: []byte("{}"), Rounded: true}}},
-		{"state-is-rounded", 104, &wire.StateIs{State: firn.StreamState{Stream: "cart-7", Fold: "cart", State: []byte("{}"), Rounded: true}}},
-		{"faults-rounded", 10, &wire.Faults{Rounded: []firn.Position{17}}},
-		{"view-list-rounded", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Rounded: true}}}},
 		{"save-snapshot-read-at", 97, &wire.SaveSnapshot{Snapshot: firn.Snapshot{Stream: "cart-7", Fold: "cart", Version: someFold, Revision: 99, State: []byte("{}"), ReadAt: 8577}}},
 	}
 }

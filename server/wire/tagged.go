@@ -99,6 +99,9 @@ func (c *codec) needed(fields []Layout, v reflect.Value) []Layout {
 
 // in returns the value of the field in its enclosing struct. An inline pointer is never nil.
 func (l *Layout) in(v reflect.Value) reflect.Value {
+	if l.Name == "_" {
+		return reflect.New(l.Type).Elem()
+	}
 	for _, i := range l.index {
 		if v.Kind() == reflect.Pointer {
 			if v.IsNil() {

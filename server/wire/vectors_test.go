@@ -196,6 +196,25 @@ func TestReadVectors(t *testing.T) {
 	}
 }
 
+// unusedFields has the released vectors that set a field which is no longer used.
+const unusedFields = "testdata/unused"
+
+func TestUnusedFieldsAreIgnored(t *testing.T) {
+	state := []byte("{}")
+	for name, want := range map[string]wire.Message{
+		"save-snapshot-rounded": &wire.SaveSnapshot{Snapshot: firn.Snapshot{Stream: "cart-7", Fold: "cart", Version: someFold, State: state}},
+		"loaded-rounded":        &wire.Loaded{Version: someFold, Revision: 120, Snapshot: &firn.Snapshot{Fold: "cart", Revision: 99, State: state}},
+		"state-is-rounded":      &wire.StateIs{State: firn.StreamState{Stream: "cart-7", Fold: "cart", State: state}},
+		"faults-rounded":        &wire.Faults{},
+		"view-list-rounded":     &wire.ViewList{Views: []firn.View{{Name: "permits"}}},
+	} {
+		_, frame := readVector(t, filepath.Join(unusedFields, name+".txt"))
+		if _, got, err := read(frame); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s:\n got %+v (%v)\nwant %+v", name, got, err, want)
+		}
+	}
+}
+
 // TestCutShort cuts every good frame's body at every byte.
 func TestCutShort(t *testing.T) {
 	for _, s := range samples() {

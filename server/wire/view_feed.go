@@ -42,11 +42,11 @@ type FeedPage struct {
 	Total    uint64        `json:"total"`    // The number of rows in the view
 	Failed   uint64        `json:"failed"`   // Rows that are missing because they have failed
 
-	Partial      uint64 `json:"partial" wire:"11.0"`                   // Rows that lack the beginning of a stream
-	Keyless      uint64 `json:"keyless" wire:"11.1"`                   // Events that have a rule but no key, and so are in no row
-	FirstKeyless string `json:"first_keyless,omitzero" wire:"11.2"`    // A readable description of the first keyless event
-	Outdated     bool   `json:"outdated,omitzero" wire:"11.3"`         // The rows were built by an earlier release, and the node is rebuilding them
-	Rounded      bool   `json:"rounded,omitzero" wire:"11.4,optional"` // Some rows have lost digits
+	Partial      uint64 `json:"partial" wire:"11.0"`                // Rows that lack the beginning of a stream
+	Keyless      uint64 `json:"keyless" wire:"11.1"`                // Events that have a rule but no key, and so are in no row
+	FirstKeyless string `json:"first_keyless,omitzero" wire:"11.2"` // A readable description of the first keyless event
+	Outdated     bool   `json:"outdated,omitzero" wire:"11.3"`      // The rows were built by an earlier release, and the node is rebuilding them
+	_            bool   `wire:"11.4,optional"`
 
 	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
 	FirstTruncated string `json:"first_truncated,omitzero" wire:"optional"`
@@ -58,7 +58,7 @@ func (*FeedPage) Kind() Kind { return KindFeedPage }
 func (m *FeedPage) Gaps() firn.ViewGaps {
 	return firn.ViewGaps{
 		Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless,
-		FirstTruncated: m.FirstTruncated, Outdated: m.Outdated, Rounded: m.Rounded,
+		FirstTruncated: m.FirstTruncated, Outdated: m.Outdated,
 	}
 }
 

@@ -94,7 +94,7 @@ func (a *anchoredSource) replay(ctx context.Context, end uint64) (snapshot.Compu
 			from = max(from, known)
 		}
 	}
-	s, err := snapshot.Compute(ctx, a.past.Fold, &firn.Snapshot{State: a.known[from].State, Rounded: a.known[from].Rounded}, a.past.foldable(ctx, from, end))
+	s, err := snapshot.Compute(ctx, a.past.Fold, &firn.Snapshot{State: a.known[from].State}, a.past.foldable(ctx, from, end))
 	if err != nil {
 		return s, err
 	}

@@ -70,21 +70,3 @@ def test_a_partial_state_warns_unless_the_decider_expects_it(db: Firn) -> None:
     with warnings.catch_warnings():
         warnings.simplefilter("error", FirnWarning)
         db.decide("stock-1", firn.Decider(0, lambda n, _: n + 1, on_partial=lambda n: n), lambda _: [])
-
-
-def test_a_rounded_state_warns_unless_the_fold_expects_it(db: Firn) -> None:
-    rules = {"Split": ".n /= 3"}
-    db.declare_fold("share", {"fold": "share", "category": "share", "initial": {"n": 3}, "on": rules})
-    db.append(NewEvent("share-1", "Split"))
-    assert not db.state("share-1").rounded
-    db.append(NewEvent("share-1", "Split"))
-    assert db.state("share-1").rounded
-    with pytest.warns(FirnWarning, match="rounded state in category 'share'"):
-        db.decide("share-1", firn.Fold("share"), lambda _: [])
-
-    def refuse(state: object) -> object:
-        raise ArithmeticError(state)
-
-    with warnings.catch_warnings(), pytest.raises(ArithmeticError):
-        warnings.simplefilter("error", FirnWarning)
-        db.decide("share-1", firn.Fold("share", on_rounded=refuse), lambda _: [])

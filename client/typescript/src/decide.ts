@@ -62,11 +62,8 @@ async function decideInTurn<S, E extends EventShape>(
   const onlyLast = usesOnlyLast(decider);
   const command = await commandOf(options);
   const ownId = command?.mark.id;
-  const fold = "fold" in decider ? (decider as DeclaredFold<S>) : undefined;
-  const decideOn = ({ state, partial, rounded }: Loaded<S>) => {
-    const whole = partial && decider.onPartial ? decider.onPartial(state) : state;
-    return decision(rounded && fold?.onRounded ? fold.onRounded(whole) : whole);
-  };
+  const decideOn = ({ state, partial }: Loaded<S>) =>
+    decision(partial && decider.onPartial ? decider.onPartial(state) : state);
   const decideBefore = async (position: Position) => {
     let loaded: Loaded<S>;
     try {
@@ -126,7 +123,6 @@ async function decideInTurn<S, E extends EventShape>(
       if (onlyLast) throw lastIsHidden(String(stream));
       transport.warn(partialState(String(stream)));
     }
-    if (loaded.rounded && !fold?.onRounded) transport.warn(roundedState(String(stream)));
     // Nothing is awaited between the decision and its append, since another may reuse its objects.
     const returned = decideOn(loaded);
     const writes = Array.isArray(returned) ? returned : await returned;
@@ -188,12 +184,6 @@ function partialState(stream: string): FirnWarning {
   const category = JSON.stringify(stream.split("-")[0]);
   const message = `decide loaded a stream of ${category} without its truncated or expired events; set onPartial on the decider to accept or reject such a state`;
   return { kind: "partial_state", message };
-}
-
-function roundedState(stream: string): FirnWarning {
-  const category = JSON.stringify(stream.split("-")[0]);
-  const message = `decide loaded a rounded state in category ${category}; round in the fold's rule, or set onRounded on the fold to accept or reject such a state`;
-  return { kind: "rounded_state", message };
 }
 
 /** To start again from the initial state would give out the numbers of a sequence twice. */

@@ -15,8 +15,6 @@ export interface DeclaredFold<S, F extends string = string> {
   extra?: Extra;
   /** As for a decider. */
   onPartial?(state: S): S;
-  /** Likewise gets a state for which a rule or an upcaster has lost digits. */
-  onRounded?(state: S): S;
 }
 
 export async function loadFold<S>(
@@ -35,14 +33,8 @@ export async function loadFold<S>(
     const initial = await state(transport, stream, { ...options, at: "start" });
     return { state: initial.state, position: 0, partial: false, expect: "none" };
   }
-  const { position, revision, partial, rounded = false, asOf } = current;
-  const loaded = {
-    state: current.state,
-    position: position ?? 0,
-    time: current.time,
-    partial,
-    rounded,
-  };
+  const { position, revision, partial, asOf } = current;
+  const loaded = { state: current.state, position: position ?? 0, time: current.time, partial };
   // Only a stream's first events can be hidden, so a visible event that ends the state is the last.
   if (position !== undefined && revision !== undefined) return { ...loaded, expect: revision };
 

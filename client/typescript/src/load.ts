@@ -35,7 +35,6 @@ export interface Loaded<S> {
   position: Position;
   time?: Date;
   partial: boolean;
-  rounded?: boolean;
   /** One of these two makes an append fail if events were added since. */
   expect?: Expectation;
   condition?: Condition;
@@ -117,10 +116,9 @@ export function checkedDecider<S, E extends EventShape>(
 ): Decider<S, E> | DeclaredFold<S> {
   if (decider && isDeclaredFold(decider)) {
     const fold = checked(`the fold ${JSON.stringify(decider.fold)}`, decider, {
-      ...{ fold: text, shape: any, extra: any, onPartial: callback, onRounded: callback },
+      ...{ fold: text, shape: any, extra: any, onPartial: callback },
     } satisfies Known<DeclaredFold<S>>);
-    const { onPartial, onRounded } = fold;
-    return { ...fold, onPartial: onPartial?.bind(decider), onRounded: onRounded?.bind(decider) };
+    return { ...fold, onPartial: fold.onPartial?.bind(decider) };
   }
   if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {
     throw new InvalidError(

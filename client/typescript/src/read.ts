@@ -92,8 +92,6 @@ export interface State<S> {
   open: boolean;
   /** The stream's first events are hidden, and are not in the state. */
   partial: boolean;
-  /** A rule or an upcaster has lost digits. It is absent otherwise. */
-  rounded?: boolean;
 }
 
 export interface Head {

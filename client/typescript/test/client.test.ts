@@ -203,23 +203,6 @@ test("an incomplete answer warns", async () => {
   assert.deepEqual(kinds, ["keyless_events", "keyless_events", "partial_state"]);
 });
 
-test("a rounded state warns unless the fold expects it", async () => {
-  const kinds: string[] = [];
-  const client = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
-  const fold = { fold: "share", category: "share", initial: { n: 1 }, on: { Split: ".n /= 3" } };
-  await client.declareFold("share", fold);
-  await client.append("share-1", [{ type: "Split", data: {} }]);
-  assert.equal((await client.state("share-1")).rounded, true);
-
-  const stream = "share-1";
-  await client.decide({ fold: "share" }, { stream }, () => []);
-  await client.decide({ fold: "share", onRounded: () => "accepted" }, { stream }, (state) => {
-    assert.equal(state, "accepted");
-    return [];
-  });
-  assert.deepEqual(kinds, ["rounded_state"]);
-});
-
 test("failed rows reach the console once", async (t) => {
   let failed = 2;
   const address = await serve(t, (_, response) => {

@@ -174,7 +174,6 @@ test("streams, their changes and states, and the head", async () => {
     asOf: "number",
     open: "boolean",
     partial: "boolean",
-    "rounded?": "boolean",
   });
   assertShape([await firn.head()], {
     position: "number",

@@ -140,7 +140,7 @@ func (s *search) read(fold *Fold, revision uint64) (Found, error) {
 	return Found{
 		Snapshot: &firn.Snapshot{
 			Stream: s.stream, Fold: fold.Name, Version: fold.Version, Revision: firn.Revision(revision), State: state,
-			Partial: marks.Has(command.MarkPartial), Rounded: marks.Has(command.MarkRounded),
+			Partial: marks.Has(command.MarkPartial), LostDigits: marks.Has(command.MarkRounded),
 		},
 		Outdated: s.exact && !marks.Has(command.MarkExact),
 	}, nil

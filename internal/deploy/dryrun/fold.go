@@ -149,7 +149,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	case errors.Is(foldErr, firn.ErrUnavailable):
 		return foldErr
 	}
-	if state.Rounded {
+	if state.LostDigits {
 		r.observer.markRounded(stream)
 	}
 	r.add(&last, events, foldErr)

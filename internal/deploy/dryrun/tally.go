@@ -26,7 +26,6 @@ type tally struct {
 	firstTruncated                                   string   // see [firn.ViewGaps]
 	keyless                                          uint64   // how many more events go into no row
 	stats                                            RowStats // afterwards
-	hasRounded                                       bool
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	examples exampleList
@@ -121,7 +120,6 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 
 func (t *tally) addLive(w *row) {
 	if w.state.Rounded() {
-		t.hasRounded = true
 		t.observer.markRounded(w.key)
 	}
 	if t.stats.add(w); w.isPartial && !t.after.AcceptsPartial {
@@ -191,7 +189,7 @@ func (t *tally) finding() Finding {
 
 // viewNotes returns those that a check has from its trial build.
 func (t *tally) viewNotes(noValues bool) (notes []string) {
-	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated, Rounded: t.hasRounded}).Warnings(t.after.Name) {
+	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated}).Warnings(t.after.Name) {
 		notes = append(notes, w.Message)
 	}
 	s := t.stats

@@ -19,7 +19,6 @@ type State struct {
 	AsOfTime time.Time       `json:"as_of_time,omitzero"` // The time of the event at `as_of`. Only from GET /v1/state
 	Open     bool            `json:"open"`                // Events with a timestamp up to the requested time could still be appended
 	Partial  bool            `json:"partial"`             // The stream's first events are hidden, and are not in the state
-	Rounded  bool            `json:"rounded,omitzero"`    // A rule or an upcaster has lost digits on the way to this state. Omitted if false
 	Warnings []string        `json:"warnings,omitempty"`  // With `occurred`: why the state may differ from what was true at that time
 }
 

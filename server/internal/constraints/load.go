@@ -100,7 +100,7 @@ func (c *Checker) tryLoad(ctx context.Context, name string) (state, error) {
 			return state{}, failed
 		}
 	}
-	loaded := state{rules: definitions.Rules(firn.Category(name)), base: end.Base, rounded: computed.Rounded}
+	loaded := state{rules: definitions.Rules(firn.Category(name)), base: end.Base, rounded: computed.LostDigits}
 	loaded.json, loaded.unsaved.events = computed.State, uint32(min(computed.Events, snapshot.EveryDefault))
 	switch {
 	case end.Limited:

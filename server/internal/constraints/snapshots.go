@@ -20,7 +20,7 @@ func (s *step) countUnsaved(after *state, eventBytes int) {
 	}
 	after.unsaved = unsaved{}
 	s.due = append(s.due, firn.Snapshot{
-		Stream: s.stream.name, Fold: s.fold, Revision: firn.Revision(after.base.Next - 1), State: after.json, Rounded: after.rounded,
+		Stream: s.stream.name, Fold: s.fold, Revision: firn.Revision(after.base.Next - 1), State: after.json, LostDigits: after.rounded,
 		ReadAt: after.base.Life, // apply has verified it, and any later erasure has a higher position
 	})
 }

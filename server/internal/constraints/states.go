@@ -23,7 +23,7 @@ type state struct {
 	json    []byte   // nil: the fold's initial state
 	closed  *refusal // why the stream takes no appends
 	unsaved unsaved
-	rounded bool // a stored event has lost digits; new ones that would are refused
+	rounded bool // for the LostDigits of its snapshots
 
 	amounts *snapshot.Amounts // of json; nil: not computed
 }

@@ -168,7 +168,7 @@ func (c viewCalls) list(ctx context.Context, consistency firn.Consistency) ([]fi
 		i, listed := slices.BinarySearchFunc(all, view.Name, func(v firn.View, name string) int { return strings.Compare(v.Name, name) })
 		if !listed {
 			view.Rows, view.Bytes, view.Failed, view.Partial, view.Keyless, view.FirstKeyless = 0, 0, 0, 0, 0, ""
-			view.Rounded, view.FirstTruncated = false, ""
+			view.FirstTruncated = ""
 			all = slices.Insert(all, i, view)
 		}
 	}

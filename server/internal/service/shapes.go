@@ -195,7 +195,7 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	if err := p.sh.event(ctx, &e); err != nil {
 		return stored, "", err
 	}
-	stored.StoredType, stored.TypesBetween, stored.Rounded, stored.Fault = e.StoredType, e.TypesBetween, e.Rounded, e.Fault
+	stored.StoredType, stored.TypesBetween, stored.LostDigits, stored.Fault = e.StoredType, e.TypesBetween, e.LostDigits, e.Fault
 	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}

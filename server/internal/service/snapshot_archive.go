@@ -205,7 +205,7 @@ func (b *coverBatch) compute(ctx context.Context, fold, stream string) error {
 	if err != nil || c.Empty {
 		return err
 	}
-	s := firn.Snapshot{Stream: stream, Fold: fold, Revision: c.Revision, State: c.State, Rounded: c.Rounded, ReadAt: found.Head}
+	s := firn.Snapshot{Stream: stream, Fold: fold, Revision: c.Revision, State: c.State, LostDigits: c.LostDigits, ReadAt: found.Head}
 	b.made, b.bytes = append(b.made, b.shapes.withVersion(s)), b.bytes+len(s.State)
 	return nil
 }

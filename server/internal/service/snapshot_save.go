@@ -92,7 +92,7 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 		own := l.fold.Version(nil)
 		made = &madeSnapshot{exact: l.shapes.foldsExactly(own, stream), Snapshot: firn.Snapshot{
 			Stream: stream, Fold: fold, Version: l.shapes.version(own, stream), Revision: c.Revision, State: c.State,
-			Partial: found.Partial, Rounded: c.Rounded, ReadAt: found.Head,
+			Partial: found.Partial, LostDigits: c.LostDigits, ReadAt: found.Head,
 		}}
 		return nil
 	})
@@ -135,7 +135,7 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept madeSnap
 	_, err = s.propose(ctx, command.AppendItem(nil, &command.Snapshot{
 		Actor: []byte(actor), Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
 		Revision: kept.Revision, Partial: kept.Partial, State: kept.State, ReadAt: kept.ReadAt,
-		Exact: kept.exact, Rounded: kept.Rounded,
+		Exact: kept.exact, Rounded: kept.LostDigits,
 	}))
 	return err
 }

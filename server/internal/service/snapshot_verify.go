@@ -91,5 +91,5 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 		return false
 	}
 	patch, err := history.Diff(stored.State, c.State)
-	return err != nil || len(patch) > 0 || stored.Rounded != c.Rounded
+	return err != nil || len(patch) > 0
 }

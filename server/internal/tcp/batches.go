@@ -62,8 +62,7 @@ type batches struct {
 
 	faults     []wire.ShownFault // for the events in the frame
 	renamed    []wire.Renamed    // likewise
-	rounded    []firn.Position   // likewise
-	faultBytes int               // of all three
+	faultBytes int               // of both
 }
 
 // add adds an event. If the frame has no room for it, the frame is sent first.
@@ -98,10 +97,6 @@ func (b *batches) add(stored *record.Stored, many bool) error {
 	if stored.StoredType != "" || len(stored.TypesBetween) > 0 {
 		b.renamed = append(b.renamed, wire.Renamed{Position: stored.Position, StoredType: stored.StoredType, TypesBetween: stored.TypesBetween})
 		b.faultBytes += 32 + namesBytes(stored.StoredType, stored.TypesBetween)
-	}
-	if stored.Rounded {
-		b.rounded = append(b.rounded, stored.Position)
-		b.faultBytes += 16
 	}
 	return nil
 }
@@ -163,9 +158,9 @@ func (b *batches) take() (*wire.Buffer, error) {
 	b.frame.B = b.w.Buf
 	full := b.frame
 	b.frame = nil
-	if len(b.faults)+len(b.renamed)+len(b.rounded) > 0 {
-		before := b.job.frame(&wire.Faults{Faults: b.faults, Renamed: b.renamed, Rounded: b.rounded})
-		b.faults, b.renamed, b.rounded, b.faultBytes = b.faults[:0], b.renamed[:0], b.rounded[:0], 0
+	if len(b.faults)+len(b.renamed) > 0 {
+		before := b.job.frame(&wire.Faults{Faults: b.faults, Renamed: b.renamed})
+		b.faults, b.renamed, b.faultBytes = b.faults[:0], b.renamed[:0], 0
 		err := b.job.spend(before)
 		if err == nil {
 			err = b.job.call.wait(b.job.conn.server.stopping)

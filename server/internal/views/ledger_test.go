@@ -166,7 +166,7 @@ func (x *ledgerLife) compareTwins() {
 				x.t.Fatalf("%s of %s at %v of %d\n got %s\nwant %s", sql, m.name, at, head, got, want)
 			}
 		}
-		same(firn.Point{}, "SELECT *, _rounded FROM %s ORDER BY _key")
+		same(firn.Point{}, "SELECT * FROM %s ORDER BY _key")
 		v := x.view(m.name)
 		if v.History {
 			same(firn.Point{}, "SELECT * FROM %s_history ORDER BY _from, _key")

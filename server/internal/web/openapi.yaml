@@ -2166,7 +2166,6 @@ components:
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
-        rounded: {type: boolean, description: Some rows have lost digits}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
     FoldCheck:
       type: object
@@ -2559,7 +2558,7 @@ components:
       description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
       required: [kind, message]
       properties:
-        kind: {type: string, description: '`failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`, `statement` or `measurement`. The last never fails a query. Later releases may add kinds'}
+        kind: {type: string, description: '`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision`, `statement` or `measurement`. The last never fails a query. Later releases may add kinds'}
         message: {type: string, description: 'The cause, and what to do'}
     Sample:
       type: object
@@ -2686,7 +2685,6 @@ components:
         as_of_time: {type: string, format: date-time, description: The time of the event at `as_of`. Only from GET /v1/state}
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         partial: {type: boolean, description: 'The stream''s first events are hidden, and are not in the state'}
-        rounded: {type: boolean, description: A rule or an upcaster has lost digits on the way to this state. Omitted if false}
         warnings: {type: array, items: {type: string}, description: 'With `occurred`: why the state may differ from what was true at that time'}
     Stats:
       type: object
@@ -2919,7 +2917,6 @@ components:
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
-        rounded: {type: boolean, description: Some rows have lost digits}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
         bytes: {type: integer, description: 'The size on this node''s disk, including earlier row versions, indexes and any version that is being built. It is not set until the node has begun to build the view'}
         retention: {type: string, description: 'How long the view keeps earlier row versions, such as `12h0m0s`. It is not set if there is no limit'}

@@ -72,8 +72,6 @@ def decide[S](
             return load_query(session, target, decider, category, prefix, last, at)
         return load_stream(session, target, decider, last, at)
 
-    on_rounded = decider.on_rounded if isinstance(decider, Fold) else None
-
     def decide_before(position: Position) -> Operation[list[Part]]:
         try:
             loaded = yield from load(format_point(Position(position - 1)))
@@ -82,7 +80,7 @@ def decide[S](
         try:
             on_partial = decider.on_partial if loaded.partial else None
             state = on_partial(loaded.state) if on_partial else loaded.state
-            return decided(decision(on_rounded(state) if loaded.rounded and on_rounded else state))
+            return decided(decision(state))
         except Exception:  # a refusal has written nothing
             return []
 
@@ -128,10 +126,6 @@ def decide[S](
             raise _last_event_hidden(str(target))
         elif loaded.partial:
             warn(_partial_state(str(target)))
-        if loaded.rounded and on_rounded:
-            loaded.state = on_rounded(loaded.state)
-        elif loaded.rounded:
-            warn(_rounded_state(str(target)))
         parts = decided(decision(loaded.state))
         if not parts:
             return Appended((yield from head(session)), partial=loaded.partial)
@@ -166,14 +160,6 @@ def _partial_state(stream: str) -> FirnWarning:
         " set on_partial on the decider or the Fold to accept or reject such a state"
     )
     return FirnWarning(message, "partial_state")
-
-
-def _rounded_state(stream: str) -> FirnWarning:
-    message = (
-        f"decide loaded a rounded state in category {stream.partition('-')[0]!r}; round in the fold's"
-        " rule, or set on_rounded on the Fold to accept or reject such a state"
-    )
-    return FirnWarning(message, "rounded_state")
 
 
 def _last_event_hidden(stream: str) -> errors.ProgramError:

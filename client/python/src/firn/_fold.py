@@ -12,14 +12,12 @@ class Fold[F = Any]:
     """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
 
     The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.
-    `on_rounded` likewise gets a state for which a rule or an upcaster has lost digits.
     """
 
     name: str
     _: KW_ONLY
     into: TypeForm[F] = UNTYPED
     on_partial: Callable[[F], F] | None = None
-    on_rounded: Callable[[F], F] | None = None
 
     def __post_init__(self) -> None:
         if not self.name:  # the node would choose a fold

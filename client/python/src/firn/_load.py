@@ -46,7 +46,6 @@ class Loaded[S]:
     guard: Check | Unless  # fails if events were added since
     position: Position | None = None  # of the last event
     partial: bool = False
-    rounded: bool = False
     conditions: tuple[Check | Unless, ...] = ()  # with these, the guard lets other types of events pass
 
 
@@ -125,7 +124,7 @@ def load_state[S](session: Session, stream: str, fold: Fold[S], at: str | None) 
         info = yield from session.get("stream", stream=stream, at=format_point(state.position))
         revision = Revision(info["revision"])
     last = Position(answer["position"]) if "position" in answer else None
-    return Loaded(state.state, Check(stream, revision), last, state.partial, state.rounded)
+    return Loaded(state.state, Check(stream, revision), last, state.partial)
 
 
 def _fold_page[S](page: Json, decider: Decider[S]) -> _Replay[S]:

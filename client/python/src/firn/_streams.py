@@ -29,16 +29,12 @@ from .errors import DecodeError, DeletedError, NotFoundError
 
 @dataclass(frozen=True)
 class State[S = Any]:
-    """What a fold on the server makes of a stream.
-
-    With `partial`, its first events are hidden. With `rounded`, a rule or an upcaster has lost digits.
-    """
+    """What a fold on the server makes of a stream. With `partial`, its first events are hidden."""
 
     state: S
     revision: Revision | None
     position: Position
     partial: bool
-    rounded: bool = False
 
 
 @dataclass(frozen=True)
@@ -115,7 +111,7 @@ def parse_state(answer: Json, into: Any) -> State:
         error.revision, error.field = revision, misfit.path
         raise error from misfit.__cause__
     position = timed_position(answer["as_of"], answer.get("as_of_time"))
-    return State(folded, revision, position, answer["partial"], answer.get("rounded", False))
+    return State(folded, revision, position, answer["partial"])
 
 
 def streams(

@@ -34,8 +34,8 @@ func (p *Plan) makeExact() {
 }
 
 // columnValue is [Column.Value] for a target. Exact rules give an integer column numbers that fitted
-// in earlier cluster versions, because the rule had rounded them. These mark the row instead of failing
-// it. previous is the column's value before the event.
+// in earlier cluster versions, because the rule had rounded them. These are rounded, and do not fail
+// the row. previous is the column's value before the event.
 //
 // The result must not depend on whether the row was in memory. If it was not, this is also called
 // for a member that the event has left as it was.
@@ -66,7 +66,7 @@ func isNearlyWhole(f float64) bool {
 // isUnrounded reports whether a number is the float64 that was left of a quotient, a root or binary
 // arithmetic. That fails the row, because only the rule can say how to round it.
 func (p *Plan) isUnrounded(member any, t *Target) bool {
-	mayComeRounded := t.RouteRounded || t.Event.Rounded || p.upcastsInBinary
+	mayComeRounded := t.RouteRounded || t.LostDigits || p.upcastsInBinary
 	isBinary := p.fold.Numbers() == firn.BinaryNumbers
 	if !t.RowRounded && !mayComeRounded && !isBinary {
 		return false

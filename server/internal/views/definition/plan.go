@@ -28,7 +28,7 @@ type Plan struct {
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
 
-	MayRound       bool // its rows may differ from those before command.VersionExactRules, and can be marked as rounded
+	MayRound       bool // its rows may differ from those before command.VersionExactRules
 	RoutesMayRound bool // the same for its key, each and remember
 
 	Additive    *Additive // nil: its rows have no ledgers

@@ -90,7 +90,7 @@ func (p *pager) fill(history string) error {
 	p.page = wire.FeedPage{
 		Position: t.Position, Version: t.Version,
 		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless, Outdated: gaps.Outdated,
-		Rounded: gaps.Rounded, FirstTruncated: gaps.FirstTruncated,
+		FirstTruncated: gaps.FirstTruncated,
 	}
 	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
 	for _, c := range t.Columns {

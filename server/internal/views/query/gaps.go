@@ -14,9 +14,6 @@ func (t *table) gapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {
 		all, err = t.permittedGaps(db, at, all)
 	}
 	if err == nil {
-		all.Rounded, err = t.hasRoundedRows(db, at)
-	}
-	if err == nil {
 		all.FirstTruncated, err = t.firstTruncated(db, at)
 	}
 	return all, err

@@ -60,7 +60,7 @@ func (x *Executor) describePart(caller context.Context, p *schema.Layout, who Ca
 	if err != nil {
 		return x.explain(caller, ctx, "", 0, err)
 	}
-	view.Rows, view.Bytes, view.Rounded, view.FirstTruncated = uint64(rows), 0, gaps.Rounded, gaps.FirstTruncated
+	view.Rows, view.Bytes, view.FirstTruncated = uint64(rows), 0, gaps.FirstTruncated
 	view.Failed, view.Partial, view.Keyless, view.FirstKeyless = gaps.Failed, gaps.Partial, gaps.Keyless, gaps.FirstKeyless
 	return nil
 }

@@ -190,15 +190,9 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 		indexed := slices.ContainsFunc(t.Indexes, func(index []string) bool { return slices.Contains(index, definition.StoredName(i)) })
 		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed})
 	}
-	addRounded := func() {
-		if r.namesRounded() {
-			add(schema.RoundedColumn, firn.BooleanColumn)
-		}
-	}
 	if name == t.Name {
 		add("_position", firn.IntegerColumn)
 		add("_partial", firn.BooleanColumn)
-		addRounded()
 		d.Keys = [][]string{{"_key"}}
 		if r.searches(t) {
 			d.Search = &sqlrewrite.Search{Table: "main." + t.TablesPrefix + "search"}
@@ -211,7 +205,6 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	add("_partial", firn.BooleanColumn)
 	add("_from", firn.IntegerColumn)
 	add("_until", firn.IntegerColumn)
-	addRounded()
 	d.Keys = [][]string{{"_key", "_from"}}
 	return &d
 }

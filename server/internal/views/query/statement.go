@@ -127,20 +127,18 @@ func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
 
 // defineTables also removes the views that earlier queries have left, if the statement could name them.
 func (r *run) defineTables(reader *reader) error {
-	wanted, withRounded := map[string]string{}, r.namesRounded()
+	wanted := map[string]string{}
 	for _, t := range r.tables {
 		if err := reader.registerVirtual(t); err != nil {
 			return err
 		}
 		switch inPart := t.permitted != nil; {
 		case !t.Serving:
-			maps.Copy(wanted, t.Selects(schema.Present, schema.NoTables, inPart, withRounded))
+			maps.Copy(wanted, t.Selects(schema.Present, schema.NoTables, inPart))
 		case slices.Contains(r.copied, t.ID):
-			maps.Copy(wanted, t.Selects(r.at, schema.Copied, inPart, withRounded))
+			maps.Copy(wanted, t.Selects(r.at, schema.Copied, inPart))
 		case r.at < t.Position:
-			maps.Copy(wanted, t.Selects(r.at, schema.InPlace, inPart, withRounded))
-		case withRounded:
-			maps.Copy(wanted, t.Selects(schema.Present, schema.InPlace, inPart, true))
+			maps.Copy(wanted, t.Selects(r.at, schema.InPlace, inPart))
 		case inPart:
 			maps.Copy(wanted, t.SelectsPermittedNow)
 		default:

@@ -64,8 +64,7 @@ func (v *View) Describe(head firn.Position) firn.View {
 		view.Version, view.Position, view.Rows, view.Failed = s.Version, s.Position, uint64(s.Rows), uint64(s.Failed)
 		gaps := s.Gaps(s.Progress)
 		view.Partial, view.Keyless, view.FirstKeyless, view.Outdated = gaps.Partial, gaps.Keyless, gaps.FirstKeyless, gaps.Outdated
-		view.Rounded, view.FirstTruncated = gaps.Rounded, gaps.FirstTruncated
-		view.Refolding = v.Refolding
+		view.FirstTruncated, view.Refolding = gaps.FirstTruncated, v.Refolding
 		view.Lag = uint64(max(head, s.Position) - s.Position)
 	}
 	if v.Next != nil {

@@ -15,7 +15,7 @@ func (l *Layout) Gaps(p Progress) firn.ViewGaps {
 	}
 	return firn.ViewGaps{
 		Failed: uint64(p.Failed), Partial: uint64(p.Partial), Keyless: uint64(p.Keyless), FirstKeyless: p.FirstKeyless,
-		Outdated: p.Outdated, Rounded: p.Rounded, FirstTruncated: p.FirstTruncated,
+		Outdated: p.Outdated, FirstTruncated: p.FirstTruncated,
 	}
 }
 

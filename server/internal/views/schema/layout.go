@@ -25,7 +25,7 @@ func NewLayout(p *definition.Plan, version uint64, definedAt firn.Position) *Lay
 	l := &Layout{Plan: p, Version: version, DefinedAt: definedAt}
 	l.TablesPrefix = l.Statement("#").String()
 	l.RowsTable, l.PastTable = l.Statement("#rows").String(), l.Statement("#past").String()
-	l.SelectsNow, l.SelectsPermittedNow = l.Selects(Present, InPlace, false, false), l.Selects(Present, InPlace, true, false)
+	l.SelectsNow, l.SelectsPermittedNow = l.Selects(Present, InPlace, false), l.Selects(Present, InPlace, true)
 	return l
 }
 

@@ -26,7 +26,6 @@ type Progress struct {
 	Failed, Partial, Keyless int64 // see [firn.ViewGaps]
 	FirstKeyless             string
 	FirstTruncated           string // not stored; see [Layout.FirstTruncatedAt]
-	Rounded                  bool   // not stored; see [Layout.HasRoundedRows]
 
 	Began  firn.Position // the head when it was made; it has judged no stream before that
 	Review Review

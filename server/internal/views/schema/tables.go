@@ -76,6 +76,13 @@ CREATE TABLE #lists (stream TEXT PRIMARY KEY, keys BLOB) WITHOUT ROWID;`
 const createWords = `
 CREATE TABLE #words (word TEXT, key TEXT, PRIMARY KEY (word, key)) WITHOUT ROWID;`
 
+// #rounded_routes has the events whose key, items or memory have lost digits; see writer/rounded.go.
+// Only release 0.6 fills and reads #rounded, and it discards a build that lacks the table.
+const createRoundedTables = `
+CREATE TABLE #rounded (row_key TEXT PRIMARY KEY, position INTEGER, ended BOOLEAN) WITHOUT ROWID;
+CREATE INDEX #rounded_position ON #rounded (ended, position);
+CREATE TABLE #rounded_routes (stream TEXT, revision INTEGER, PRIMARY KEY (stream, revision)) WITHOUT ROWID;`
+
 // SourceID is what the column position of #sources and #source_log has: the position of an event,
 // and in a view with each, the ordinal of its target in the lowest bits.
 type SourceID int64
@@ -147,8 +154,8 @@ const (
 )
 
 // Selects returns the SELECT for each table under which users see the build, as of a position.
-// With inPart it has only the rows that the caller may read. withRounded adds [RoundedColumn].
-func (l *Layout) Selects(at firn.Position, access TableAccess, inPart, withRounded bool) map[string]string {
+// With inPart it has only the rows that the caller may read.
+func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[string]string {
 	columns := "SELECT key AS _key, " + l.EachColumn(func(stored string, c definition.Column) string { return stored + " AS " + Quoted(c.Name) })
 	rows, past := "main."+l.RowsTable, "main."+l.PastTable
 	virtual := func(table string) string {
@@ -168,21 +175,17 @@ func (l *Layout) Selects(at firn.Position, access TableAccess, inPart, withRound
 	if at != Present {
 		begun, until = fmt.Sprintf(" WHERE since <= %d", at), fmt.Sprintf("iif(until <= %d, until, NULL)", at)
 	}
-	fromRows, fromPast := " FROM ", " FROM "
-	if withRounded {
-		fromRows, fromPast = l.roundedColumn(at, access, false)+fromRows, l.roundedColumn(at, access, true)+fromPast
-	}
-	view := columns + ", since AS _position, partial AS _partial"
-	all := map[string]string{l.Name: view + fromRows + rows}
+	view := columns + ", since AS _position, partial AS _partial FROM "
+	all := map[string]string{l.Name: view + rows}
 	if !l.History {
 		return all
 	}
 	if at != Present {
-		all[l.Name] += begun + " UNION ALL " + view + fromPast + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
+		all[l.Name] += begun + " UNION ALL " + view + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
 	}
 	versions := columns + ", partial AS _partial, since AS _from, "
-	all[l.Name+definition.HistorySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until" + fromPast + virtual(past+begun) +
-		" UNION ALL " + versions + "CAST(NULL AS INTEGER)" + fromRows + rows + begun
+	all[l.Name+definition.HistorySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + virtual(past+begun) +
+		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
 	return all
 }
 

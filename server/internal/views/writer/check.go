@@ -49,9 +49,6 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 	if err := b.advance(doubts.Watch(ctx), s, mayContinue); err != nil {
 		return found, err
 	}
-	if err := b.noteRoundedRows(); err != nil {
-		return found, err
-	}
 	built, err := usageOf(b.db)
 	if err != nil {
 		return found, err

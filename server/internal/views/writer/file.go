@@ -203,9 +203,6 @@ func (w *Writer) loadBuild(s schema.StoredBuild, p *schema.Layout, mayBeOld bool
 
 func (w *Writer) saveProgress(s engine.Sight) error {
 	for _, b := range w.builds {
-		if err := b.noteRoundedRows(); err != nil {
-			return err
-		}
 		if err := w.db.SaveProgress(b.Layout, &b.Progress); err != nil {
 			return err
 		}

@@ -16,7 +16,7 @@ import (
 // date. Events enter and leave a wide row by edits of that ledger, so the row is not folded again.
 //
 // The first event that cannot be added exactly closes the ledger. From there on the rules run on the
-// row's state, which also decides whether the row fails or is rounded.
+// row's state, which also decides whether the row fails.
 
 func (b *build) hasOpenLedger(r *row) bool { return b.Additive != nil && r.trail.Ledger.ClosedAt == 0 }
 

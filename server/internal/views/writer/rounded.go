@@ -5,50 +5,17 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/definition"
-	"github.com/firndb/firn/server/internal/views/schema"
 )
 
-// A row is rounded from the first event at which it loses digits, until it is folded again. The mark
-// changes no value, so a row is loaded without it, and only the earliest one is stored.
+// In a lenient view, a decimal column refuses a quotient that a key, each or remember has left. Folding
+// a row again does not compute those, so the events at which they have lost digits are stored.
 
-// roundingMark is what a row in memory knows of that.
-type roundingMark struct {
-	roundedAt  firn.Position // 0: not since it was loaded
-	markStored bool
-}
-
-// storeMark must precede the rest of storeRow.
-func (b *build) storeMark(r *row, to place) error {
-	if !b.MayRound {
-		return nil
-	}
-	if r.stored != nowhere && r.stored != to {
-		if err := b.db.Run(b.Statement("UPDATE #rounded SET ended = ? WHERE row_key = ?"), to == inAbsent, r.key); err != nil {
-			return err
-		}
-	}
-	if r.roundedAt == 0 || r.markStored {
-		return nil
-	}
-	r.markStored = true
-	if err := b.db.Run(b.Statement("INSERT OR IGNORE INTO #rounded VALUES (?, ?, ?)"), r.key, r.roundedAt, to == inAbsent); err != nil || b.db.Changes() == 0 {
-		return err
-	}
-	b.changes++
-	return nil
-}
-
+// removeMark removes a key that release 0.6 may have stored, because an erasure must leave no copy of it.
 func (b *build) removeMark(key string) error {
 	if !b.MayRound {
 		return nil
 	}
 	return b.db.Run(b.Statement("DELETE FROM #rounded WHERE row_key = ?"), key)
-}
-
-// noteRoundedRows brings the progress up to date with the stored marks.
-func (b *build) noteRoundedRows() (err error) {
-	b.Rounded, err = b.HasRoundedRows(b.db, schema.Present)
-	return err
 }
 
 // storeRouteMarks takes events in the order of the log, after their routes were computed.

@@ -33,7 +33,6 @@ type row struct {
 	partial bool         // one of its streams has hidden events
 	version version
 	trail   past.Trail
-	roundingMark
 
 	lastSource schema.SourceID
 
@@ -181,9 +180,6 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 		return err
 	}
 	r.partial = r.partial || t.Partial
-	if t.RowRounded && r.roundedAt == 0 {
-		r.roundedAt = t.Position
-	}
 	before := r.version
 	same := slices.Equal(values, before.values) && (values == nil || r.partial == before.partial)
 	if !same {
@@ -259,9 +255,6 @@ func (b *build) storeRow(r *row) error {
 	to := inRows
 	if r.version.values == nil {
 		to = inAbsent
-	}
-	if err := b.storeMark(r, to); err != nil {
-		return err
 	}
 	if err := b.changeWords(r, r.version.values); err != nil {
 		return err

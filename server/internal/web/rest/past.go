@@ -16,7 +16,7 @@ func (c *Call) stateQuery() firn.StateQuery {
 func stateOf(s *firn.StreamState) jsonapi.State {
 	state := jsonapi.State{
 		Stream: s.Stream, Fold: s.Fold, State: s.State, Position: s.Position, Time: s.Time,
-		AsOf: s.Past, Open: s.Open, Partial: s.Partial, Rounded: s.Rounded, Warnings: s.Warnings,
+		AsOf: s.Past, Open: s.Open, Partial: s.Partial, Warnings: s.Warnings,
 	}
 	if !s.Empty {
 		state.Revision = &s.Revision

@@ -187,10 +187,6 @@ final class Execution<S> {
     if (loaded.partial() && onPartial != null) {
       state = onPartial.apply(state);
     }
-    UnaryOperator<S> onRounded = loader.roundedHandler();
-    if (loaded.rounded() && onRounded != null) {
-      state = onRounded.apply(state);
-    }
     return List.copyOf(
         requireNonNull(
             decision.decide(state),
@@ -231,15 +227,6 @@ final class Execution<S> {
                   + stream
                   + "\" without its truncated or expired events; set onPartial on the Decider"
                   + " or the Fold to accept or reject such a state"));
-    }
-    if (loaded.rounded() && loader.roundedHandler() == null) {
-      session.warn(
-          new Warning(
-              "rounded_state",
-              "decide loaded a rounded state of \""
-                  + stream
-                  + "\"; round in the fold's rule, or set onRounded on the Fold to accept or"
-                  + " reject such a state"));
     }
   }
 }

@@ -15,22 +15,16 @@ public final class Fold<S> implements StateSource<S> {
   private final String name;
   private final Class<S> stateClass;
   private final @Nullable UnaryOperator<S> onPartial;
-  private final @Nullable UnaryOperator<S> onRounded;
 
-  private Fold(
-      String name,
-      Class<S> stateClass,
-      @Nullable UnaryOperator<S> onPartial,
-      @Nullable UnaryOperator<S> onRounded) {
+  private Fold(String name, Class<S> stateClass, @Nullable UnaryOperator<S> onPartial) {
     this.name = Names.require(name, "fold's name");
     this.stateClass = requireNonNull(stateClass, "stateClass");
     this.onPartial = onPartial;
-    this.onRounded = onRounded;
   }
 
   /** Returns the declared fold with this name, whose state is read into a class. */
   public static <S> Fold<S> named(String name, Class<S> stateClass) {
-    return new Fold<>(name, stateClass, null, null);
+    return new Fold<>(name, stateClass, null);
   }
 
   /** Returns the declared fold with this name, whose state stays JSON. */
@@ -43,12 +37,7 @@ public final class Fold<S> implements StateSource<S> {
    * returns the state to decide on, or throws to reject the command. Without one, the client warns.
    */
   public Fold<S> onPartial(UnaryOperator<S> handler) {
-    return new Fold<>(name, stateClass, requireNonNull(handler, "handler"), onRounded);
-  }
-
-  /** Like {@link #onPartial}, for a state in which a rule or an upcaster has lost digits. */
-  public Fold<S> onRounded(UnaryOperator<S> handler) {
-    return new Fold<>(name, stateClass, onPartial, requireNonNull(handler, "handler"));
+    return new Fold<>(name, stateClass, requireNonNull(handler, "handler"));
   }
 
   String name() {
@@ -61,9 +50,5 @@ public final class Fold<S> implements StateSource<S> {
 
   @Nullable UnaryOperator<S> partialHandler() {
     return onPartial;
-  }
-
-  @Nullable UnaryOperator<S> roundedHandler() {
-    return onRounded;
   }
 }

@@ -37,11 +37,6 @@ final class FoldLoader<S> implements Loader<S> {
   }
 
   @Override
-  public @Nullable UnaryOperator<S> roundedHandler() {
-    return fold.roundedHandler();
-  }
-
-  @Override
   public Loaded<S> load(@Nullable String at) {
     Call read = Call.get("state").param("stream", stream).param("fold", fold.name());
     Json answer;
@@ -60,8 +55,7 @@ final class FoldLoader<S> implements Loader<S> {
       revision = new Revision(session.call(info).get("revision").asLong());
     }
     long position = answer.find("position").map(Json::asLong).orElse(0L);
-    return new Loaded<>(
-        state.state(), Guard.of(stream, revision), position, state.partial(), state.rounded());
+    return new Loaded<>(state.state(), Guard.of(stream, revision), position, state.partial());
   }
 
   private State<S> parse(Json answer) {

@@ -5,16 +5,16 @@ package io.github.firndb.decide;
  *
  * @param position that of its last event, or 0 if it has none
  */
-record Loaded<S>(S state, Guard guard, long position, boolean partial, boolean rounded) {
+record Loaded<S>(S state, Guard guard, long position, boolean partial) {
   Loaded(S state, Guard guard, long position) {
-    this(state, guard, position, /* partial= */ false, /* rounded= */ false);
+    this(state, guard, position, /* partial= */ false);
   }
 
   Loaded<S> withGuard(Guard other) {
-    return new Loaded<>(state, other, position, partial, rounded);
+    return new Loaded<>(state, other, position, partial);
   }
 
   Loaded<S> partialIf(boolean condition) {
-    return new Loaded<>(state, guard, position, partial || condition, rounded);
+    return new Loaded<>(state, guard, position, partial || condition);
   }
 }

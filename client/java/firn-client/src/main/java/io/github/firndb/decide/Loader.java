@@ -18,8 +18,4 @@ interface Loader<S> {
   Loaded<S> load(@Nullable String at) throws OvertakenException;
 
   @Nullable UnaryOperator<S> partialHandler();
-
-  default @Nullable UnaryOperator<S> roundedHandler() {
-    return null;
-  }
 }

@@ -19,7 +19,6 @@ public final class States {
         state,
         revision,
         Params.parsePosition(answer, "as_of", "as_of_time"),
-        answer.get("partial").asBoolean(),
-        answer.find("rounded").map(Json::asBoolean).orElse(false));
+        answer.get("partial").asBoolean());
   }
 }

@@ -10,7 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param revision that of the last folded event, if there is one
  * @param position the position as of which the stream was read
  * @param partial whether the state lacks the stream's first events, which are hidden
- * @param rounded whether a rule or an upcaster has lost digits
  */
-public record State<S>(
-    S state, @Nullable Revision revision, Position position, boolean partial, boolean rounded) {}
+public record State<S>(S state, @Nullable Revision revision, Position position, boolean partial) {}

@@ -162,17 +162,6 @@ class LoadTest extends StoreTestBase {
     assertThat(firn.read(stream).toList()).hasSize(1);
   }
 
-  @Test
-  void roundedStateWarnsUnlessItIsHandled() {
-    declareFold(1);
-    firn.append(NewEvent.of(stream, "Split"));
-    assertThat(statesWhile(() -> {}, onStream, Fold.named(name).onRounded(state -> Json.NULL)))
-        .containsExactly(Json.NULL);
-    assertThat(warnings).isEmpty();
-    firn.decide(onStream, Fold.named(name), state -> List.of());
-    assertThat(warnings).containsExactly("rounded_state");
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void lastEventIsGuarded(boolean byQuery) {

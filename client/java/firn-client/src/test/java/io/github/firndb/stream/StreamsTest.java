@@ -40,7 +40,7 @@ class StreamsTest {
     Position last = appendThree("sum-1");
     StateRead<Counted> read = streams.state("sum-1").fold("sum").as(Counted.class);
     assertThat(read.at(last).local().waitFor(last).get())
-        .isEqualTo(new State<>(new Counted(6), new Revision(2), last, false, false));
+        .isEqualTo(new State<>(new Counted(6), new Revision(2), last, false));
     assertThat(read.at(new Revision(1)).get().state()).isEqualTo(new Counted(3));
     assertThat(read.at(Point.START).get().revision()).isNull();
     assertThat(read.at(Point.of(Instant.ofEpochSecond(1))).occurred().get().state())
