@@ -98,7 +98,7 @@ func (p *protocol) array(fields []wire.Layout) string {
 		} else if i > 0 {
 			text += ", "
 		}
-		name, value := words(f.Name), p.value(f)
+		name, value := words(strings.Replace(f.Name, "_", "unused", 1)), p.value(f)
 		switch { // a word is not repeated
 		case strings.HasSuffix(name, " "+value):
 			text += name

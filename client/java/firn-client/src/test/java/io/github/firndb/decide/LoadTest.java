@@ -220,7 +220,7 @@ class LoadTest extends StoreTestBase {
   }
 
   private Fold<Count> declareFold(int initial) {
-    String rules = "{A: .n += 1, Split: .n /= 3, Bad: fail}";
+    String rules = "{A: .n += 1, Bad: fail}";
     firn.definitions()
         .declareFold(
             name,
