@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
+	"github.com/firndb/firn/snapshot"
 )
 
 // credits appends so many credits of 1 at once.
@@ -88,17 +90,21 @@ func TestCheckedStateIsNotSavedAfterAnErasure(t *testing.T) {
 	})
 }
 
-func TestCheckedStateKeepsItsRoundedMark(t *testing.T) {
+// The verify of release 0.6 computes the mark again, and compares it.
+func TestCheckedSnapshotRecordsLostDigits(t *testing.T) {
 	t.Parallel()
 	servertest.Virtual(t, func(t *testing.T) {
 		const rules = `{fold: account, category: account, initial: {n: 0}, on: {Shared: .third = $event.data.amount / 3, Credited: .n += 1}%s}`
-		b := bankOn(t, servertest.Start(t, 1), fmt.Sprintf(rules, ""))
+		b := bankOn(t, servertest.StartWith(t, 1, func(_ int, c *server.Config) { c.HoldVersion = 7 }), fmt.Sprintf(rules, ""))
 		b.accepts(booking("Shared", "account-1", 10))
-		b.redefine(firn.FoldDefinition, "account", fmt.Sprintf(rules, ", constraints: {positive: .n > 0}"))
+		constrained := fmt.Sprintf(rules, ", constraints: {positive: .n > 0}")
+		b.redefine(firn.FoldDefinition, "account", constrained)
 		b.credits("account-1", 99)
 		b.wantSnapshots("account-1", 99)
-		if state := succeeds(b.State(t.Context(), firn.StateQuery{Stream: "account-1"}))(t); !state.Rounded {
-			t.Errorf("the state %s is not marked as rounded", state.State)
+		version := succeeds(snapshot.Parse([]byte(constrained), firn.DecimalNumbers))(t).Version(nil)
+		loaded := succeeds(b.cluster.Node(0).Store().Load(t.Context(), firn.LoadQuery{Stream: "account-1", Fold: "account", Version: version}))(t)
+		if loaded.Snapshot == nil || !loaded.Snapshot.LostDigits {
+			t.Errorf("the snapshot is %+v", loaded.Snapshot)
 		}
 	})
 }

@@ -51,8 +51,8 @@ func (n *node) wantAmount(stream, want string) {
 	n.t.Helper()
 	got := must(n.store.State(n.t.Context(), firn.StateQuery{Stream: stream}))
 	amount, _ := new(big.Rat).SetString(strings.TrimSuffix(strings.TrimPrefix(string(got.State), `{"balance":`), "}"))
-	if wanted, _ := new(big.Rat).SetString(want); amount == nil || amount.Cmp(wanted) != 0 || got.Partial || got.Rounded {
-		n.t.Errorf("the state of %s is %s, partial: %t, rounded: %t; want the balance %s", stream, got.State, got.Partial, got.Rounded, want)
+	if wanted, _ := new(big.Rat).SetString(want); amount == nil || amount.Cmp(wanted) != 0 || got.Partial {
+		n.t.Errorf("the state of %s is %s, partial: %t; want the balance %s", stream, got.State, got.Partial, want)
 	}
 }
 
@@ -197,139 +197,49 @@ func kindsOf(warnings []firn.SQLWarning) (kinds []firn.SQLWarningKind) {
 	return kinds
 }
 
-func TestAStateSaysThatItIsRounded(t *testing.T) {
-	t.Parallel()
-	const source = "{fold: balance, category: acct, on: {Paid: .balance = $event.data, Split: .balance /= 3}}"
-	n, ctx := start(t), t.Context()
-	n.defineRules(firn.FoldDefinition, "balance", source)
-	n.defineRules(firn.UpcasterDefinition, "third", `{upcaster: third, category: acct, steps: [
-  {type: Third, from: 1, to: 1, renameType: Paid, jq: . / 3}, {type: Noted, from: 1, to: 2, jq: . / 3}]}`)
-	db := n.dial()
-	fold := must(snapshot.Parse([]byte(source), firn.DecimalNumbers))
-	for i, c := range []struct {
-		event   string
-		rounded bool
-	}{{"Split {}", true}, {"Third 10", true}, {"Third 9", false}, {"Noted 10", false}} {
-		stream := fmt.Sprint("acct-", i)
-		n.append(stream, "Paid 10", c.event, "Paid 1")
-		for _, how := range []string{"its events", "a snapshot"} {
-			loaded := must(db.Load(ctx, firn.LoadQuery{Stream: stream, Fold: "balance", Version: fold.Version(nil)}))
-			byClient := must(snapshot.Compute(ctx, fold, loaded.Snapshot, loaded.Events))
-			if byNode := must(db.State(ctx, firn.StateQuery{Stream: stream})); byNode.Rounded != c.rounded || byClient.Rounded != c.rounded {
-				t.Errorf("after %s, from %s: rounded is %t on the node and %t in a client", c.event, how, byNode.Rounded, byClient.Rounded)
-			}
-			n.saveSnapshot(source, stream, 2)
-		}
-		if must(db.State(ctx, firn.StateQuery{Stream: stream, At: firn.RevisionPoint(0)})).Rounded {
-			t.Errorf("the state before %s is rounded", c.event)
-		}
-	}
-	n.wantNoFaults()
-}
-
-func TestARowSaysThatItIsRounded(t *testing.T) {
-	t.Parallel()
-	const marks = "SELECT _key, _rounded FROM shares ORDER BY 1"
-	n := start(t)
-	n.define("{view: shares, category: acct, row_security: true, on: {Paid: .n = $event.data, Split: .n /= 3, Closed: 'null'}, columns: {n: json}}")
-	n.append("acct-1", "Paid 9", "Split {}")
-	before := n.append("acct-2", "Paid 10")
-	n.wantWarnings("SELECT * FROM shares")
-	n.append("acct-2", "Split {}", "Paid 1")
-
-	n.want(marks, `[["acct-1",false],["acct-2",true]]`)
-	n.wantAt(before, marks, `[["acct-1",false],["acct-2",false]]`)
-	n.want("SELECT _rounded FROM shares_history WHERE _key = 'acct-2' ORDER BY _from", "[[false],[true],[true]]")
-	n.want("SELECT * FROM shares WHERE _key = 'acct-1'", fmt.Sprintf(`[["acct-1",3,%d,false]]`, before-1))
-	n.wantWarnings("SELECT count(*) FROM shares", firn.WarnRoundedRows)
-	if got := n.ask(firn.SQLQuery{SQL: marks, At: firn.PositionPoint(before)}).Warnings; len(got) > 0 {
-		t.Errorf("a query of the past warns of %v", got)
-	}
-	for key, want := range map[string]bool{"acct-1": false, "acct-2": true} {
-		got := must(n.dialAs("reader-of-"+key, key).SQL(t.Context(), firn.SQLQuery{SQL: marks}))
-		if rowsText(got.Rows) != fmt.Sprintf("[[%q,%t]]", key, want) || (len(got.Warnings) > 0) != want {
-			t.Errorf("the reader of %s gets %v and %v", key, got.Rows, got.Warnings)
-		}
-	}
-	if !n.view("shares").Rounded {
-		t.Error("the list does not say that the view has rounded rows")
-	}
-
-	n.append("acct-2", "Closed {}")
-	n.wantWarnings("SELECT * FROM shares")
-	n.append("acct-2", "Paid 2")
-	n.wantWarnings("SELECT * FROM shares", firn.WarnRoundedRows)
-	n.change("acct-2", firn.Truncate{Before: 2})
-	n.want(marks, `[["acct-1",false],["acct-2",false]]`)
-}
-
-func TestRoundedItemsAndMemoriesMarkTheirRows(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.define(`{view: items, category: acct, each: "$event.data / 3", key: $event.stream, on: {Paid: .n = $item}, columns: {n: real}}`)
-	n.define(`{view: memory, category: acct, remember: {Paid: $event.data / 3}, key: $event.stream, on: {Noted: .n = $remembered}, columns: {n: real}}`)
-	n.append("acct-1", "Opened 0", "Paid 9")
-	n.append("acct-2", "Opened 0", "Paid 10")
-	n.want("SELECT count(*) FROM memory", "[[2]]")
-	for _, stream := range []string{"acct-1", "acct-2"} {
-		n.append(stream, "Noted 0", "Paid 3")
-	}
-	for _, c := range []struct {
-		before firn.Revision
-		want   string
-	}{{0, `[["acct-2"]]`}, {1, `[["acct-2"]]`}, {2, "[]"}} {
-		if c.before > 0 { // the rows are folded again
-			n.change("acct-2", firn.Truncate{Before: c.before})
-		}
-		n.want("SELECT _key FROM items WHERE _rounded", c.want)
-		n.want("SELECT _key FROM memory WHERE _rounded", c.want)
-	}
-	n.wantNoFaults()
-}
-
 func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 	t.Parallel()
-	n := start(t)
+	n := startHolding(t, lenientVersion)
 	for i, c := range []struct{ column, rule, want string }{
-		{"decimal", "$event.data + 0.2", `[[1.20,false]]`},
-		{"decimal", "$event.data * 1000000 - 3 * 0.0000000375", `[[999999.9999998875,false]]`},
-		{"decimal", "$event.data + 1e-18", `[[1.000000000000000001,false]]`},
-		{"decimal", "$event.data * 0.3333333333333333 * 3", `[[0.9999999999999999,false]]`},
+		{"decimal", "$event.data + 0.2", `[[1.20]]`},
+		{"decimal", "$event.data * 1000000 - 3 * 0.0000000375", `[[999999.9999998875]]`},
+		{"decimal", "$event.data + 1e-18", `[[1.000000000000000001]]`},
+		{"decimal", "$event.data * 0.3333333333333333 * 3", `[[0.9999999999999999]]`},
 		{"decimal", "$event.data / 3", `[]`},
-		{"decimal", "$event.data + 12345678901234.56", `[[12345678901235.56,false]]`},
-		{"decimal", "$event.data + 12345678901234.56 | .third = 1 / 3", `[[12345678901235.56,true]]`},
+		{"decimal", "$event.data + 12345678901234.56", `[[12345678901235.56]]`},
+		{"decimal", "$event.data + 12345678901234.56 | .third = 1 / 3", `[[12345678901235.56]]`},
 		{"decimal", "($event.data / 3 | tostring)", `[]`},
 		{"decimal", "$event.data + 1 / 3 + 1e-18", `[]`},
 		{"decimal", "($event.data + 1 | sqrt)", `[]`},
-		{"decimal", "($event.data / 3 | round(17))", `[[0.33333333333333333,false]]`},
-		{"integer", "$event.data + 1e-18", `[[1,true]]`},
-		{"integer", "$event.data * 0.3333333333333333 * 60", `[[20,true]]`},
-		{"integer", "$event.data * 0.10000000000000001 * 100", `[[10,true]]`},
-		{"integer", "$event.data * 33.333333333333336 * 3", `[[100,true]]`},
+		{"decimal", "($event.data / 3 | round(17))", `[[0.33333333333333333]]`},
+		{"integer", "$event.data + 1e-18", `[[1]]`},
+		{"integer", "$event.data * 0.3333333333333333 * 60", `[[20]]`},
+		{"integer", "$event.data * 0.10000000000000001 * 100", `[[10]]`},
+		{"integer", "$event.data * 33.333333333333336 * 3", `[[100]]`},
 		{"integer", "$event.data + 0.5", `[]`},
 		{"integer", "$event.data + 123456789012345.5", `[]`},
-		{"real", "$event.data * 0.30000000000000004", `[[0.30000000000000004,false]]`},
-		{"real", "$event.data + 1e-18", `[[1,false]]`},
-		{"real", "$event.data / 3", `[[0.3333333333333333,false]]`},
-		{"json", "$event.data + 1e-18", `[[1.000000000000000001,false]]`},
+		{"real", "$event.data * 0.30000000000000004", `[[0.30000000000000004]]`},
+		{"real", "$event.data + 1e-18", `[[1]]`},
+		{"real", "$event.data / 3", `[[0.3333333333333333]]`},
+		{"json", "$event.data + 1e-18", `[[1.000000000000000001]]`},
 	} {
 		n.append(fmt.Sprintf("c%d-1", i), "Paid 1")
 		n.define(fmt.Sprintf("{view: v%d, category: c%[1]d, on: {Paid: '.n = %s'}, columns: {n: %s}}", i, c.rule, c.column))
-		n.want(fmt.Sprintf("SELECT n, _rounded FROM v%d -- %s in %s", i, c.rule, c.column), c.want)
+		n.want(fmt.Sprintf("SELECT n FROM v%d -- %s in %s", i, c.rule, c.column), c.want)
 	}
 }
 
 // After a restart a row is not in memory, and all its columns are computed again at its next event.
 func TestALongDecimalDoesNotFailLater(t *testing.T) {
 	t.Parallel()
-	n := start(t)
+	n := startHolding(t, lenientVersion)
 	n.define("{view: v, category: acct, on: {Paid: .n += $event.data, Split: .third = $event.data / 3}, columns: {n: decimal}}")
 	n.append("acct-1", "Paid 1000000", "Paid -0.0000001125")
 	n.want("SELECT count(*) FROM v", "[[1]]")
 	n.close()
 	n.open()
 	n.append("acct-1", "Split 10")
-	n.want("SELECT n, _rounded FROM v", "[[999999.9999998875,true]]")
+	n.want("SELECT n FROM v", "[[999999.9999998875]]")
 }
 
 func TestAQuotientKeepsItsValueInARealColumn(t *testing.T) {
@@ -343,7 +253,7 @@ func TestAQuotientKeepsItsValueInARealColumn(t *testing.T) {
 	n.close()
 	n.open()
 	n.append("acct-1", "Worked 20")
-	n.want("SELECT hours, done, billed, _rounded FROM v", "[[1,true,1,false],[1,true,1,false]]")
+	n.want("SELECT hours, done, billed FROM v", "[[1,true,1],[1,true,1]]")
 	n.wantNoFaults()
 }
 

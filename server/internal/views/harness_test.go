@@ -42,12 +42,18 @@ type node struct {
 
 func start(t *testing.T) *node {
 	t.Helper()
+	return startHolding(t, 0)
+}
+
+// startHolding keeps the cluster at a version, unless that is 0.
+func startHolding(t *testing.T, version uint64) *node {
+	t.Helper()
 	peer := servertest.FreeAddress(t)
 	n := &node{t: t}
 	n.config = server.Config{
 		ID: "n1", Dir: t.TempDir(), Bootstrap: []server.Member{{ID: "n1", Peer: peer}}, CacheBytes: 16 << 20, Heartbeat: 20 * time.Millisecond,
 		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: testenv.NodeLogger(t),
-		DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return n.free.Load(), nil },
+		DiskReserve: 1 << 20, DiskFree: func() (uint64, error) { return n.free.Load(), nil }, HoldVersion: version,
 	}
 	n.free.Store(1 << 40)
 	n.open()
