@@ -65,6 +65,12 @@ type Definition struct {
 	Numbers Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]" wire:"optional"`
 
 	Applied bool `json:"applied,omitzero" wire:"optional"` // A deployment, such as `firn apply`, created this version
+
+	// The fold, view or upcaster was stored before cluster version 8. Its rules compute with missing values, until `firn apply` moves it
+	Lenient bool `json:"lenient,omitzero" wire:"since=2"`
+
+	// The source whose snapshots this version uses, if that is not its own
+	SnapshotsOf string `json:"-" openapi:"-" wire:"since=2"`
 }
 
 // DefineOptions are for a change of a fold, an upcaster, a user or a role.

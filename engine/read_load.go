@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/internal/streamread"
@@ -25,7 +26,7 @@ type Loading struct {
 	Erased   firn.Position // [Engine.ErasedAt] then
 	Open     bool
 	Partial  bool
-	Outdated bool  // Snapshot is from before command.VersionExactRules, and is used because it stands for hidden events
+	Outdated bool  // Snapshot lacks a wanted mark, and is used because it stands for hidden events
 	Sight    Sight // of the store when it was read
 
 	End StreamEnd // as of Position
@@ -42,10 +43,10 @@ func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, alia
 	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases})
 }
 
-// LoadExact is like Load, for a fold whose states may have changed with command.VersionExactRules. It
-// uses a snapshot from before only if that stands for hidden events.
-func (e *Engine) LoadExact(ctx context.Context, q firn.LoadQuery, now time.Time, aliases ...firn.FoldVersion) (Loading, error) {
-	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases, Exact: true})
+// LoadMarked is like Load, for a fold that computes differently since some cluster version. It
+// uses a snapshot that lacks one of the marks only if that stands for hidden events.
+func (e *Engine) LoadMarked(ctx context.Context, q firn.LoadQuery, now time.Time, marks command.SnapshotMarks, aliases ...firn.FoldVersion) (Loading, error) {
+	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases, Marks: marks})
 }
 
 func (e *Engine) load(ctx context.Context, q firn.LoadQuery, now time.Time, wanted snapshots.Wanted) (Loading, error) {

@@ -131,7 +131,7 @@ func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) (er
 	if s.value.IsNull() && s.fold.restarts() {
 		err = s.applyAfterEnd(ctx, e, values)
 	} else {
-		err = s.fold.applyRule(ctx, &s.value, e, values)
+		err = s.fold.rule(e).apply(ctx, &s.value, e, values)
 	}
 	if s.value.Rounded() || e.Rounded && s.fold.HasRule(e) {
 		s.rounded = true
@@ -139,9 +139,8 @@ func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) (er
 	return err
 }
 
-// applyRule leaves the state unchanged if it fails. values is nil, or as for [StepWith].
-func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event, values []any) error {
-	r := d.rule(e)
+// apply leaves the state unchanged if it fails. values is nil, or as for [StepWith].
+func (r rule) apply(ctx context.Context, state *jq.State, e *firn.Event, values []any) error {
 	switch {
 	case r.program != nil && values != nil:
 		return state.Run(ctx, r.program, values...)

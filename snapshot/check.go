@@ -167,7 +167,7 @@ func (d *Declared) nextValue(ctx context.Context, value *jq.State, r *rule, e *f
 	case r.strict != nil:
 		err = value.Run(ctx, r.strict, event...)
 	default:
-		err = d.applyRule(ctx, value, e, nil)
+		err = r.apply(ctx, value, e, nil)
 	}
 	if err != nil {
 		return nil, err

@@ -22,7 +22,10 @@ type Declared struct {
 	jq       bool // at least one rule is a jq expression
 	exact    bool // see [Declared.Exact]
 	numbers  firn.Numbers
+	lenient  bool
 	embedded bool // in a view, so it has no snapshots
+
+	snapshotProgram []byte // that of [firn.Definition].SnapshotsOf; nil: its own
 
 	stateSchema []byte // nil: none is declared
 
@@ -131,17 +134,34 @@ func (d *Declared) program(o *jsonline.Object) {
 	o.JSON("on", on.Bytes())
 }
 
-// Version returns a hash of what the fold does. It does not depend on the
-// fold's name, nor on [Declared.Exact]: a node marks each snapshot with how it was
-// computed. Stored snapshots have this value, so it must not change.
+// Version returns a hash of what the fold does, under which its snapshots are stored. It does not depend
+// on the fold's name, nor on [Declared.Exact] and [Declared.Lenient]: a node marks each snapshot with how it
+// was computed. Stored snapshots have this value, so it must not change.
 func (d *Declared) Version(upcasters []byte) firn.FoldVersion {
-	var o jsonline.Object
-	d.program(&o)
+	if d.snapshotProgram != nil {
+		return d.hashOf(d.snapshotProgram, upcasters)
+	}
+	return d.hashOf(d.programJSON(), upcasters)
+}
+
+// LenientVersion is like Version, but always a hash of the fold's own rules. Moving a lenient fold keeps it.
+func (d *Declared) LenientVersion() firn.FoldVersion { return d.hashOf(d.programJSON(), nil) }
+
+// RulesID differs between two folds unless they give the same states, and fail for the same events.
+func (d *Declared) RulesID() string {
+	id := fmt.Sprintf("%x", d.LenientVersion())
+	if d.MayRefuse() {
+		id += " checked"
+	}
+	return id
+}
+
+func (d *Declared) hashOf(program, upcasters []byte) firn.FoldVersion {
 	runs := ""
 	if d.jq {
 		runs = jq.Version + d.Programs()[0].InexactVariant()
 	}
-	return versionOf(fmt.Append(nil, "declared ", rulesVersion), o.Bytes(), []byte(runs), upcasters)
+	return versionOf(fmt.Append(nil, "declared ", rulesVersion), program, []byte(runs), upcasters)
 }
 
 // Start returns a State that continues from state; nil: from the initial state.

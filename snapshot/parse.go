@@ -23,15 +23,16 @@ const RulesMax = 1000
 //	  ItemAdded: .items += [$event.data.item]
 //	  "*": merge
 //
-// numbers apply to a text that states none; "" means binary. For a fold that a store has, pass the
-// Source and the Numbers of its [firn.Definition]. The error is an ErrInvalid that names all faults
-// with their lines.
-func Parse(text []byte, numbers firn.Numbers) (*Declared, error) {
+// numbers apply to a text that states none; "" means binary. For a fold that a store has, use
+// [ParseStored]. The error is an ErrInvalid that names all faults with their lines.
+func Parse(text []byte, numbers firn.Numbers) (*Declared, error) { return parse(text, numbers, false) }
+
+func parse(text []byte, numbers firn.Numbers, lenient bool) (*Declared, error) {
 	root, err := strictyaml.Document(text, "fold")
 	if err != nil {
 		return nil, err
 	}
-	d := &Declared{initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: ignore}}
+	d := &Declared{lenient: lenient, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: ignore}}
 	var r strictyaml.Reader
 	found := map[string]*strictyaml.Node{}
 	entries := r.Entries(root, "the definition")
@@ -123,8 +124,8 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variable
 				r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
 				break
 			}
-			rule.program = inexact.Exact()
-			d.exact = d.exact || rule.program != inexact
+			rule.program = inexact.ForDefinition(d.lenient)
+			d.exact = d.exact || rule.program.IsExact()
 		}
 		switch {
 		case e.Key == otherTypes:

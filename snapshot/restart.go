@@ -22,7 +22,7 @@ func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event, values []
 	var next jq.State
 	staysEnded, err := s.fold.restartUnlessEnded(ctx, &next, e, values)
 	if err == nil && !staysEnded {
-		err = s.fold.applyRule(ctx, &next, e, values)
+		err = s.fold.rule(e).apply(ctx, &next, e, values)
 	}
 	if err == nil {
 		s.value = next // with its mark
@@ -31,10 +31,14 @@ func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event, values []
 }
 
 // restartUnlessEnded replaces a state that is null with the initial one. The rule sees null first, so
-// that it can leave the state ended, as "if . then … end" does. That run is never strict, because its
+// that it can leave the state ended, as "if . then … end" does. That run is never checked or strict, because its
 // failure restarts the state instead of refusing the event.
 func (d *Declared) restartUnlessEnded(ctx context.Context, state *jq.State, e *firn.Event, values []any) (staysEnded bool, err error) {
-	switch err := d.applyRule(ctx, state, e, values); {
+	r := d.rule(e)
+	if r.program != nil {
+		r.program = r.program.Unchecked()
+	}
+	switch err := r.apply(ctx, state, e, values); {
 	case err == nil && state.IsNull():
 		return true, nil
 	case err != nil && !errors.Is(err, firn.ErrProgram): // the state is not the cause

@@ -13,8 +13,8 @@ import (
 // ParseRules returns the fold that a definition of another kind has within it, as the
 // members initial and on. Either may be nil; without rules every event is merged. Faults
 // go to r. If the rules have variables beside $event, only [StepWith] can apply them.
-func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers, variables ...string) *Declared {
-	d := &Declared{name: name, numbers: numbers, embedded: true, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
+func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers, lenient bool, variables ...string) *Declared {
+	d := &Declared{name: name, numbers: numbers, lenient: lenient, embedded: true, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
 	if initial != nil {
 		d.initial, _ = r.JSON(initial, rawjson.DepthMax)
 	}
@@ -26,10 +26,10 @@ func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node,
 }
 
 // ForColumns returns the same fold for a view. The types of the columns tell it whether strings of
-// digits are joined on purpose. lenient is for rules that were written for binary numbers.
-func (d *Declared) ForColumns(columns map[string]firn.ColumnType, lenient bool) *Declared {
+// digits are joined on purpose. inherited is for rules that were written for binary numbers.
+func (d *Declared) ForColumns(columns map[string]firn.ColumnType, inherited bool) *Declared {
 	return d.withRules(func(r rule) rule {
-		r.program = r.program.ForColumns(columns, lenient)
+		r.program = r.program.ForColumns(columns, inherited)
 		return r
 	})
 }

@@ -1,6 +1,7 @@
 package upcaster
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -16,12 +17,12 @@ const rulesVersion = 1
 
 // FoldVersion returns the version under which a fold's snapshots of the category's streams are stored.
 // It includes the rules, because other ones lead to other states. Like a fold's own version, it
-// does not depend on [Rules.Exact].
+// does not depend on [Rules.Exact] or [Rules.MayRefuse].
 func (r *Rules) FoldVersion(own firn.FoldVersion) (v firn.FoldVersion) {
 	if r.Empty() {
 		return own
 	}
-	sum := sha256.Sum256(append(own[:], r.hash5[:]...))
+	sum := sha256.Sum256(append(own[:], r.snapshotHash[:]...))
 	copy(v[:], sum[:])
 	return v
 }
@@ -31,14 +32,19 @@ func newRules(chains map[string]*chain) *Rules {
 	for _, c := range chains {
 		for _, l := range c.steps {
 			r.leadTo[l.result()] = true
-			r.binary = r.binary || slices.ContainsFunc(l.operations, func(o operation) bool { return o.kind == jqOp && o.program.ComputesInBinary() })
+			for _, o := range l.operations {
+				if p := o.program; p != nil {
+					r.exact, r.binary, r.mayRefuse = r.exact || p.IsExact(), r.binary || p.ComputesInBinary(), r.mayRefuse || p.MayRefuse()
+				}
+			}
 		}
 	}
-	r.hash, r.hash5 = r.hashWith(func(o operation) operation { return o }), r.hashWith(operation.inVersion5)
+	r.hash = r.hashWith((*operation).String)
+	r.snapshotHash = r.hashWith(func(o *operation) string { return cmp.Or(o.inSnapshots, o.String()) })
 	return r
 }
 
-func (r *Rules) hashWith(form func(operation) operation) (sum [32]byte) {
+func (r *Rules) hashWith(text func(*operation) string) (sum [32]byte) {
 	h := sha256.New()
 	fmt.Fprintf(h, "firn upcasters %d\n", rulesVersion)
 	computes := false
@@ -46,8 +52,7 @@ func (r *Rules) hashWith(form func(operation) operation) (sum [32]byte) {
 		for _, l := range r.chains[typ].steps {
 			fmt.Fprintf(h, "step %q %d %q %d\n", typ, l.from, l.becomes(), l.to)
 			for _, o := range l.operations {
-				o = form(o)
-				fmt.Fprintf(h, "%s\n", &o)
+				fmt.Fprintf(h, "%s\n", text(&o))
 				computes = computes || o.kind == jqOp
 			}
 		}

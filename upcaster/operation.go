@@ -36,7 +36,7 @@ type operation struct {
 	conversions []conversion    // convert
 	value       rawjson.Value   // default; must not be changed
 	program     *jq.Program     // jq
-	version5    *jq.Program     // jq: program as cluster version 5 runs it
+	inSnapshots string          // jq: what String was in cluster version 5; see [Rules.FoldVersion]
 	usesEvent   bool            // jq
 }
 
@@ -55,7 +55,11 @@ func (o *operation) String() string {
 	case defaultOp:
 		return fmt.Sprintf("%s %q %s", o.kind, o.path, o.value.Bytes())
 	case jqOp:
-		return o.kind.String() + " " + strconv.Quote(o.program.String()) + o.program.Variant()
+		text := o.kind.String() + " " + strconv.Quote(o.program.String()) + o.program.Variant()
+		if o.program.MayRefuse() {
+			text += ", checked"
+		}
+		return text
 	}
 	return fmt.Sprintf("%s %q", o.kind, o.path)
 }

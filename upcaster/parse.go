@@ -17,8 +17,8 @@ import (
 // not lead forward, chains with gaps or circles, overlapping paths, invalid jq
 // programs. The error is an ErrInvalid or ErrTooLarge.
 //
-// numbers apply to a text that states none; "" means binary. For an upcaster that a store has, pass
-// the Source and the Numbers of its [firn.Definition].
+// numbers apply to a text that states none; "" means binary. For an upcaster that a store has, use
+// [ParseStored].
 func Parse(text []byte, numbers firn.Numbers) (*Definition, error) {
 	return (&reader{numbers: numbers}).definition(text)
 }
@@ -200,7 +200,8 @@ func (r *reader) operations(s *step, values map[string]*yaml.Node) {
 			if err != nil {
 				r.Fault(n, "%v", err)
 			} else {
-				o.program, o.version5 = o.program.Exact(), o.program
+				o.inSnapshots = o.String()
+				o.program = o.program.ForDefinition(r.lenient)
 			}
 			s.operations = append(s.operations, o)
 		}

@@ -32,8 +32,8 @@ type Rules struct {
 	leadTo map[typeVersion]bool // the results of the steps
 	taken  map[string]bool      // see storedName
 
-	hash5  [32]byte // of the same steps as cluster version 5 runs them
-	binary bool     // see ComputesInBinary
+	snapshotHash             [32]byte // see FoldVersion
+	exact, binary, mayRefuse bool     // of some step
 }
 
 // Empty reports whether there are no steps.

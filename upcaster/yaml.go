@@ -16,6 +16,7 @@ type reader struct {
 	strictyaml.Reader
 	outline bool // see ParseOutline
 	numbers firn.Numbers
+	lenient bool
 }
 
 // number reads a schema version.

@@ -19,7 +19,7 @@ type planPrinter struct {
 	plan *deploy.Plan
 }
 
-var actionSigns = map[deploy.Action]string{deploy.Create: "+", deploy.Update: "~", deploy.Delete: "-", deploy.Adopt: "="}
+var actionSigns = map[deploy.Action]string{deploy.Create: "+", deploy.Update: "~", deploy.Delete: "-", deploy.Adopt: "=", deploy.Move: "~"}
 
 func (p planPrinter) line(format string, args ...any) {
 	fmt.Fprintln(p.print.W, escape.Line(fmt.Sprintf(format, args...)))

@@ -104,11 +104,11 @@ func (s *session) withDetails(fields []output.Field, d *firn.Definition, beside 
 func categoryOf(d *firn.Definition) string {
 	switch d.Class {
 	case firn.FoldDefinition:
-		if fold, err := snapshot.Parse(d.Source, d.Numbers); err == nil {
+		if fold, err := snapshot.ParseStored(d); err == nil {
 			return fold.Category()
 		}
 	case firn.UpcasterDefinition:
-		if u, err := upcaster.Parse(d.Source, d.Numbers); err == nil {
+		if u, err := upcaster.ParseStored(d); err == nil {
 			return u.Category
 		}
 	case firn.ViewDefinition:

@@ -199,7 +199,7 @@ func foldNamed(s *session, name string) (snapshot.Fold, error) {
 	}
 	for _, d := range all {
 		if d.Name == name {
-			return snapshot.Parse(d.Source, d.Numbers)
+			return snapshot.ParseStored(&d)
 		}
 	}
 	return nil, firn.Errorf(firn.ErrNotFound, "the fold %s was deleted while this command was running", name)

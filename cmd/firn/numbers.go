@@ -34,10 +34,10 @@ func (s *session) noteBinary(d *firn.Definition) {
 	computes := false
 	switch d.Class {
 	case firn.FoldDefinition:
-		fold, err := snapshot.Parse(d.Source, d.Numbers)
+		fold, err := snapshot.ParseStored(d)
 		computes = err == nil && len(fold.Programs()) > 0
 	case firn.UpcasterDefinition:
-		u, err := upcaster.Parse(d.Source, d.Numbers)
+		u, err := upcaster.ParseStored(d)
 		computes = err == nil && len(u.Programs()) > 0
 	case firn.ViewDefinition:
 		s.printNotes([]string{"the view " + d.Name + " has binary numbers, until the fold that it names is switched to decimal ones"})

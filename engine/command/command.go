@@ -173,6 +173,7 @@ const (
 	VersionSoundSettings = Version8
 
 	VersionErasedReasons = Version8 // an Erase may remove the reasons of a group's failures
+	VersionCheckedRules  = Version8 // new definitions are not lenient, and snapshots have marks for that
 
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.

@@ -27,7 +27,8 @@ type Snapshot struct {
 	State    []byte
 	ReadAt   firn.Position // see [firn.Snapshot]
 
-	Exact, Rounded bool // see [SnapshotMarks]
+	Exact, Rounded bool          // see [SnapshotMarks]
+	Checked        SnapshotMarks // MarkCheckedRules, MarkCheckedSteps, both or none
 }
 
 // SnapshotMarks say how a state was computed. Before VersionExactRules there is only MarkPartial.
@@ -39,7 +40,12 @@ const (
 	MarkExact   SnapshotMarks = 2 // by rules or upcasters whose results have changed with VersionExactRules
 	MarkRounded SnapshotMarks = 4 // they have lost digits
 
-	allMarks = MarkPartial | MarkExact | MarkRounded
+	// Since VersionCheckedRules.
+	MarkCheckedRules SnapshotMarks = 8  // by rules that fail where lenient ones would not
+	MarkCheckedSteps SnapshotMarks = 16 // likewise, by steps of upcasters
+
+	checkedMarks = MarkCheckedRules | MarkCheckedSteps
+	allMarks     = MarkPartial | MarkExact | MarkRounded | checkedMarks
 )
 
 // Has reports whether a mark is set.
@@ -59,7 +65,7 @@ func (s *Snapshot) Marks() (marks SnapshotMarks) {
 	if s.Rounded {
 		marks |= MarkRounded
 	}
-	return marks
+	return marks | s.Checked
 }
 
 func (*Snapshot) kind() Kind { return KindSnapshot }
@@ -88,6 +94,7 @@ func (s *Snapshot) parseBody(r *codec.Reader) {
 		r.Fail("marks")
 	}
 	s.Partial, s.Exact, s.Rounded = marks.Has(MarkPartial), marks.Has(MarkExact), marks.Has(MarkRounded)
+	s.Checked = marks & checkedMarks
 	if s.State = r.Bytes(); len(r.Rest) > 0 {
 		if s.ReadAt = firn.Position(r.Uvarint()); s.ReadAt == 0 {
 			r.Fail("read at")

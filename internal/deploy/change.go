@@ -25,6 +25,9 @@ const (
 
 	// Adopt writes the text that is in force once more, so that clients' declare leaves it alone.
 	Adopt Action = "adopt"
+
+	// Move writes it once more, so that the definition is no longer lenient.
+	Move Action = "move"
 )
 
 // Change is a file's item that differs from the store's.
@@ -53,7 +56,7 @@ func Diff(before, after []byte) string {
 }
 
 // changeFor returns nil if the store has an item as it is in its file.
-func changeFor(ctx context.Context, store Store, item, before *Item) (*Change, error) {
+func changeFor(ctx context.Context, store Store, item, before *Item, movesLenient bool) (*Change, error) {
 	if item.absent() && before == nil {
 		return nil, nil
 	}
@@ -68,6 +71,8 @@ func changeFor(ctx context.Context, store Store, item, before *Item) (*Change, e
 		c.Action = Create
 	case !bytes.Equal(item.Text, before.Text):
 		c.Action = Update
+	case movesLenient && before.isLenient():
+		c.Action = Move
 	case !managed || c.Drift != "":
 		c.Action = Adopt
 	default:

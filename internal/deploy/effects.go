@@ -66,7 +66,7 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 
 func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {
 	return &dryrun.Change{
-		InForce: t.state.definitions(Kind.isDefinition), Next: next,
+		InForce: t.state.definitions(Kind.isDefinition), Next: next, Succession: t.state.succession,
 		All: o.All, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
 	}
 }

@@ -69,6 +69,8 @@ func (i *Item) Place() string { return i.document.Place(i.document.Root) }
 
 func (i *Item) absent() bool { return i.Text == nil }
 
+func (i *Item) isLenient() bool { return i.stored != nil && i.stored.Lenient }
+
 func (i *Item) definition() firn.Definition {
 	return firn.Definition{Class: classes[i.Kind], Name: i.Name, Source: i.source}
 }

@@ -189,7 +189,7 @@ func (s *Set) checkText(item *Item) (err error) {
 	case Upcaster:
 		item.upcaster, err = upcaster.Parse(item.source, firn.DecimalNumbers)
 	default: // whether the fold that it names exists depends on the store
-		_, err = s.parsers.View(item.source, map[string]*snapshot.Declared{foldOf(item.source): snapshot.Merge})
+		_, err = s.parsers.View(new(item.definition()), map[string]*snapshot.Declared{foldOf(item.source): snapshot.Merge})
 	}
 	return err
 }

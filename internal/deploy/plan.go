@@ -32,6 +32,7 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 	if err := s.requireWhole(); err != nil {
 		return nil, err
 	}
+	s.succession.Moves = true
 	items := withStoredNames(set.Items, s.items)
 	p := &Plan{options: o, parsers: set.parsers, state: s, after: itemsAfter(items, s.items)}
 	if err := p.findChanges(ctx, store, items); err != nil {
@@ -65,7 +66,7 @@ func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) erro
 		if item.Kind == Role && !p.state.caller.Admin {
 			return firn.Errorf(firn.ErrForbidden, "%s: only admins can see and change roles, and the user %s is not an admin; keep roles in a separate directory", item.Place(), p.state.caller.Name)
 		}
-		c, err := changeFor(ctx, store, withClockAhead(item, p.options.ClockAhead), find(p.state.items, item))
+		c, err := changeFor(ctx, store, withClockAhead(item, p.options.ClockAhead), find(p.state.items, item), !p.state.succession.BeforeVersion8)
 		if err != nil {
 			return err
 		}

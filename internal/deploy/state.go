@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/internal/deploy/dryrun"
@@ -22,6 +23,7 @@ type Store interface {
 	DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string) ([]firn.Definition, error)
 	Head(ctx context.Context, c firn.Consistency) (firn.Position, time.Time, error)
 	WhoAmI(ctx context.Context) (firn.Caller, error)
+	Status(ctx context.Context, address string) (wire.ClusterStatus, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
 	Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
@@ -42,6 +44,8 @@ type state struct {
 	head   firn.Position // before the items were read
 	caller firn.Caller
 	items  []*Item // sorted
+
+	succession dryrun.Succession
 }
 
 // readState reads the items of some kinds.
@@ -64,6 +68,13 @@ func readState(ctx context.Context, store Store, wanted func(Kind) bool) (s *sta
 		s.items = append(s.items, items...)
 	}
 	slices.SortFunc(s.items, compareItems)
+	if slices.ContainsFunc(s.items, (*Item).isLenient) {
+		status, err := store.Status(ctx, "")
+		if err != nil {
+			return nil, err
+		}
+		s.succession.BeforeVersion8 = status.Version < command.VersionCheckedRules
+	}
 	return s, nil
 }
 

@@ -33,6 +33,9 @@ func (m *machine) collect(most int) (any, error) {
 			return nil, err
 		case !ok:
 			result, err := m.settled(all)
+			if err == nil {
+				err = m.checkDigits(all)
+			}
 			if err != nil {
 				return nil, err
 			}

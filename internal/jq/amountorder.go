@@ -45,7 +45,7 @@ func (m *machine) checkOrder(l, r any, holds func(int) bool) error {
 	if !m.misordered(l, r, holds) {
 		return nil
 	}
-	return m.doubt(!m.lenient, misorder{l, r})
+	return m.doubt(m.checked || !m.inherited, misorder{l, r})
 }
 
 // checkExtreme pays for max, or for min if sign is -1, and checks the item that it will choose.

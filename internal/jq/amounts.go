@@ -20,8 +20,9 @@ import (
 //
 //   - is converted to a number, or is the value of a numeric column;
 //   - is evidently meant as a sum, and is in the result anywhere but in a text column. That is a
-//     guess, so binary and lenient programs only report it.
+//     guess, so binary and inherited programs only report it.
 //
+// A checked program fails at once, unless the expression continues a text of its own, as in "0" + .month.
 // try cannot catch these failures: `tonumber? // 0` would hide them.
 
 // Columns has the types of a view's columns, by the field of the result that each shows. A program
@@ -133,7 +134,7 @@ type stringID struct {
 
 func idOf(s string) stringID { return stringID{unsafe.StringData(s), len(s)} }
 
-func (m *machine) checksJoins() bool { return m.decimal || m.columns != nil }
+func (m *machine) checksJoins() bool { return m.checked || m.decimal || m.columns != nil }
 
 func (m *machine) noteJoin(result string, j join) {
 	if m.joins == nil {
@@ -174,7 +175,16 @@ func spellsOut(left, right *gojq.Query) bool {
 	return isBare(left, gojq.TermTypeString) && !areLiterals
 }
 
-// spell is l + r where spellsOut holds.
+// continuesText reports whether a sum adds a value to a text that has a literal in it, as "+" + .country + .number does.
+func continuesText(sum *gojq.Query) bool {
+	left := withoutParentheses(sum.Left)
+	if left.Op == gojq.OpAdd {
+		return isBare(left.Right, gojq.TermTypeString) || continuesText(left)
+	}
+	return isBare(left, gojq.TermTypeString) && !(constant(left) && constant(sum.Right))
+}
+
+// spell is l + r where spellsOut or continuesText holds.
 func (m *machine) spell(l, r any) any {
 	left, _ := l.(string)
 	if right, ok := r.(string); ok && strings.HasSuffix(left, ".") {
@@ -187,14 +197,18 @@ func (m *machine) spell(l, r any) any {
 func (m *machine) noteTotal(items []any, result string) {
 	items = slices.DeleteFunc(items, func(item any) bool { return item == "" })
 	if len(items) > 1 && !slices.ContainsFunc(items, func(item any) bool { return !m.isAmount(item) }) {
-		m.noteJoin(result, join{items[0], items[1], "+", true})
+		j := join{items[0], items[1], "+", true}
+		if m.checked {
+			_ = m.budget.stop("%s", j)
+		}
+		m.noteJoin(result, j)
 	}
 }
 
 // noteRepetition looks at amount * times, and returns that product or an error.
 func (m *machine) noteRepetition(amount, times, product any) any {
 	j := join{amount, times, "*", true}
-	if text, _ := product.(string); text != "" {
+	if text, _ := product.(string); text != "" && !m.checked {
 		text = strings.Clone(text) // it may be the amount itself
 		m.noteJoin(text, j)
 		return text
@@ -254,7 +268,7 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType, converted
 		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)
 		wrong := numeric || j.isSum || replacesOperand
 		if wrong || !isPrefix(j.left) {
-			return m.doubt(numeric || wrong && !m.lenient, j)
+			return m.doubt(numeric || wrong && !m.inherited, j)
 		}
 	case []any:
 		items, _ := before.([]any)

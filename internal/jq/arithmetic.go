@@ -108,13 +108,13 @@ func (m *machine) arithmetic() []gojq.CompilerOption {
 		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any { return f(args[0], args[1]) })
 	}
 	return []gojq.CompilerOption{
-		of("__plus", func(l, r any) any { return m.sum(l, r, false) }),
-		of("__accumulate", func(l, r any) any { return m.sum(l, r, true) }),
+		of("__plus", func(l, r any) any { return m.checkedSum(l, r, false) }),
+		of("__accumulate", func(l, r any) any { return m.checkedSum(l, r, true) }),
 		of("__increase", func(l, r any) any {
 			if l == nil && r != nil { // even a strict program may begin a sum with +=
 				return m.add(l, r, true)
 			}
-			return m.sum(l, r, true)
+			return m.checkedSum(l, r, true)
 		}),
 		of("__spell", m.spell),
 		of("__subtract", func(l, r any) any { return m.compute(subtraction, l, r) }),
@@ -163,6 +163,15 @@ func (m *machine) leaveToLibrary(op *operator, l, r any) any {
 	return result
 }
 
+// checkedSum is sum where the expression has begun no text. A shortcut leaves joined amounts to gojq, and so to this.
+func (m *machine) checkedSum(l, r any, accumulates bool) any {
+	left, _ := l.(string)
+	if right, _ := r.(string); m.checked && m.joinsAmounts(left, right) {
+		return m.budget.stop("%s", join{left: l, right: r, operator: "+"})
+	}
+	return m.sum(l, r, accumulates)
+}
+
 // sum is add where the expression has a +.
 func (m *machine) sum(l, r any, accumulates bool) any {
 	if m.refusesNull(l, r) {
@@ -209,7 +218,7 @@ func (m *machine) multiply(l, r any) any {
 
 // remainder is l % r, for which jq drops the fractions first. Rules rely on that, as in . / 60 % 60.
 func (m *machine) remainder(l, r any) any {
-	if m.exact && m.lenient && isNumber(l) && isNumber(r) {
+	if m.exact && m.inherited && isNumber(l) && isNumber(r) {
 		a, b := m.toWhole("%", l, decimal.Truncate), m.toWhole("%", r, decimal.Truncate)
 		if !m.equals(a, l) || !m.equals(b, r) {
 			m.report(droppedFractions{l, r})
@@ -218,7 +227,7 @@ func (m *machine) remainder(l, r any) any {
 	}
 	a, _ := numberOf(l)
 	b, _ := numberOf(r)
-	if fractions := a.isFloat || b.isFloat; !m.lenient || !fractions {
+	if fractions := a.isFloat || b.isFloat; !m.inherited || !fractions {
 		return m.compute(modulo, l, r)
 	}
 	if a.float != math.Trunc(a.float) || b.float != math.Trunc(b.float) {
@@ -253,7 +262,7 @@ func (m *machine) total(v any) any {
 		if text, ok := result.(string); ok {
 			m.noteTotal(items, text)
 		}
-		return result
+		return m.budget.unlessStopped(result)
 	}
 	if err := m.budget.pay(len(items)); err != nil {
 		return err

@@ -17,7 +17,7 @@ func (p *Program) Among(programs []*Program) *Program {
 	if !p.exact {
 		return p
 	}
-	among := p.ForColumns(p.columns, p.lenient)
+	among := p.ForColumns(p.columns, p.inherited)
 	among.others = programs
 	return among
 }

@@ -41,10 +41,14 @@ func (c *Cost) Add(text string) error {
 	return nil
 }
 
-// CompileNew is [Compile] for a caller's expression that is not stored.
+// CompileNew is [Compile] for a caller's expression that is not stored. The program is checked.
 func CompileNew(text string, variables ...string) (*Program, error) {
 	if err := new(Cost).Add(text); err != nil {
 		return nil, err
 	}
-	return Compile(text, variables...)
+	p, err := Compile(text, variables...)
+	if err != nil {
+		return nil, err
+	}
+	return p.Checked(), nil
 }

@@ -30,7 +30,8 @@
 // are checked (amounts.go). Binary numbers are gojq's. Snapshots depend on the results of both.
 // From cluster version 6 on, decimal programs are exact ([Program.Exact]): they keep all digits
 // (exact.go), know which numbers are not exact (inexact.go), and compare timestamps as instants
-// (timeorder.go). A strict program ([Program.Strict]) fails where jq would compute on with a missing field.
+// (timeorder.go). From version 8 on, programs are checked ([Program.Checked]): they fail where jq would
+// compute on with a missing value. A strict program ([Program.Strict]) also fails if it only reads one.
 //
 // A Program is safe for concurrent use. It never changes a value that it was
 // given, so inputs can be shared. Values have the types that [Decode] returns:

@@ -23,8 +23,9 @@ type machine struct {
 	patterns  map[patternKey]*pattern
 	decimal   bool
 	exact     bool
+	checked   bool // see Program.Checked
 	strict    bool // see Program.Strict
-	lenient   bool // binary, or as for Program.ForColumns
+	inherited bool // binary, or as for Program.ForColumns
 	columns   Columns
 	converted map[string]bool // nil until isConverted needs it
 
@@ -45,7 +46,7 @@ type machine struct {
 }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, strict: p.strict, lenient: p.lenient || !p.decimal, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, checked: p.checked, strict: p.strict, inherited: p.inherited || !p.decimal, columns: p.columns, patterns: map[patternKey]*pattern{}}
 	m.hasTimeColumn, m.measurements = p.columns.has(firn.TimeColumn), measurementsOf(p.columns)
 	m.program, m.fragments = &p.compiled, make([]*gojq.Code, len(p.fragments))
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
@@ -112,6 +113,9 @@ func (m *machine) tryShortcut(input any, finish finisher) (any, bool) {
 			return nil, false
 		}
 	}
+	if m.checked && m.rounded { // gojq finds the field for the error
+		return nil, false
+	}
 	m.journal.reset()
 	return result, true
 }
@@ -149,7 +153,11 @@ func (m *machine) interpret(input any, finish finisher) (any, error) {
 		return nil, fmt.Errorf("%w, %s and %s; exactly one is wanted ([…] makes one of several)",
 			errSeveralOutputs, gojq.Preview(result), gojq.Preview(second))
 	}
-	return finish(m, result)
+	finished, err := finish(m, result)
+	if err == nil {
+		err = m.checkDigits(result)
+	}
+	return finished, err
 }
 
 // settled checks the size of a result, and returns it as it would be read after it was written.

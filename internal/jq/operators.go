@@ -17,6 +17,9 @@ func (m *machine) comparisons() []gojq.CompilerOption {
 			if err := m.checkOrder(args[0], args[1], holds); err != nil {
 				return err
 			}
+			if m.mixesTypes(args[0], args[1]) {
+				return m.budget.stop("%s", mixedTypes(args[0], args[1]))
+			}
 			return m.budget.unlessStopped(holds(m.compare(args[0], args[1], forOrder)))
 		})
 	}

@@ -73,7 +73,7 @@ func (m *machine) functions() []gojq.CompilerOption {
 	if m.exact {
 		all = append(all, m.exactOptions()...)
 	}
-	if m.strict {
+	if m.checked || m.strict {
 		all = append(all, m.guardFunctions()...)
 	}
 	all = append(all, m.updates()...)

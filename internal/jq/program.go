@@ -22,14 +22,17 @@ const Version = "gojq v0.12.20, firn 1"
 // goroutines at once.
 type Program struct {
 	compiled
-	columns Columns
-	lenient bool
-	tracer  *tracer // nil unless it is traced
+	columns   Columns
+	inherited bool    // see Program.ForColumns
+	tracer    *tracer // nil unless it is traced
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 
 	exactOnce sync.Once
 	exactForm *Program // see forApproximations
+
+	uncheckedOnce sync.Once
+	uncheckedForm *Program
 }
 
 type compiled struct {
@@ -43,6 +46,8 @@ type compiled struct {
 	fragments []fragment        // of the shortcut
 	decimal   bool
 	exact     bool // see Program.Exact
+	checked   bool // see Program.Checked
+	mayRefuse bool // it is checked, and so may fail where it otherwise would not
 	strict    bool // see Program.Strict
 	computes  bool // its results may depend on exact
 	splits    bool // it divides by what may be a string
@@ -89,11 +94,21 @@ func (p *Program) forApproximations() *Program {
 }
 
 func (p *Program) compileExact() *Program {
-	exact, err := compile(compiled{text: p.text, variables: p.variables, decimal: true, exact: true})
+	return p.recompile(compiled{exact: true, checked: p.checked})
+}
+
+// recompile returns the same expression in another mode.
+func (p *Program) recompile(mode compiled) *Program {
+	mode.text, mode.variables, mode.decimal = p.text, p.variables, p.decimal
+	other, err := compile(mode)
 	if err != nil {
-		panic("jq: an expression compiles only with 15 digits: " + err.Error()) // both have the same functions
+		panic("jq: an expression compiles only in one mode: " + err.Error()) // all have the same functions
 	}
-	return exact.ForColumns(p.columns, p.lenient)
+	if mode.checked || mode.strict { // these are read from the shape of the expression, which the guards have changed
+		other.reach, other.named, other.conversions, other.others = p.reach, p.named, p.conversions, p.others
+		other.notes, other.computes, other.splits = p.notes, p.computes, p.splits
+	}
+	return other.ForColumns(p.columns, p.inherited)
 }
 
 func compile(c compiled) (*Program, error) {
@@ -110,18 +125,21 @@ func compile(c compiled) (*Program, error) {
 	}
 	if p.strict {
 		insertGuards(query)
+	} else if p.checked {
+		p.mayRefuse = guardOperands(query)
 	}
 	p.shortcut, p.fragments = shorten(query, variables, p.decimal, p.exact)
 	p.reach, p.named = map[string]*Reach{}, map[string]*Reach{}
 	for _, name := range variables {
 		p.reach[name], p.named[name] = &Reach{}, &Reach{}
 	}
-	r := rewriter{decimal: p.decimal, exact: p.exact, strict: p.strict, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach, named: p.named}
+	r := rewriter{decimal: p.decimal, exact: p.exact, checked: p.checked, guarded: p.checked || p.strict, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach, named: p.named}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
 	p.query, p.uses, p.notes, p.splits = query, r.uses, r.notes, r.splits
 	p.computes, p.conversions = r.computes, r.conversions
+	p.mayRefuse = p.mayRefuse || p.checked && p.computes
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)
@@ -134,7 +152,7 @@ func compile(c compiled) (*Program, error) {
 func (p *Program) String() string { return p.text }
 
 // Variant names what decides the program's results besides its text and [Version]. It is empty
-// for binary numbers, so that the hashes of earlier releases stay.
+// for binary numbers, so that the hashes of earlier releases stay. [Program.Checked] changes no result.
 func (p *Program) Variant() (variant string) {
 	if p.decimal {
 		variant += ", decimal"
@@ -145,7 +163,7 @@ func (p *Program) Variant() (variant string) {
 	if p.columns != nil {
 		variant += ", columns"
 	}
-	if p.lenient {
+	if p.inherited {
 		variant += ", lenient"
 	}
 	return variant
@@ -153,15 +171,15 @@ func (p *Program) Variant() (variant string) {
 
 // InexactVariant returns the Variant that the program had before [Program.Exact].
 func (p *Program) InexactVariant() string {
-	inexact := Program{compiled: compiled{decimal: p.decimal}, columns: p.columns, lenient: p.lenient}
+	inexact := Program{compiled: compiled{decimal: p.decimal}, columns: p.columns, inherited: p.inherited}
 	return inexact.Variant()
 }
 
-// ForColumns returns the same program for a view. See [Columns]. A lenient program keeps what may
+// ForColumns returns the same program for a view. See [Columns]. An inherited program keeps what may
 // have been right with binary numbers: % drops fractions, and strings of digits fail only if they
 // are joined into a number.
-func (p *Program) ForColumns(columns Columns, lenient bool) *Program {
-	return &Program{compiled: p.compiled, columns: columns, lenient: lenient}
+func (p *Program) ForColumns(columns Columns, inherited bool) *Program {
+	return &Program{compiled: p.compiled, columns: columns, inherited: inherited}
 }
 
 // Notes says what in the expression may give wrong results, in sentences.

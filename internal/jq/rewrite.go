@@ -26,7 +26,8 @@ type rewriter struct {
 	prelude     bool // rewriting the prelude, which may call anything
 	decimal     bool // the program has decimal numbers
 	exact       bool // see Program.Exact
-	strict      bool // the expression has guards; see strictguards.go
+	checked     bool // see Program.Checked
+	guarded     bool // the expression may have guards; see strictguards.go
 	conversions conversions
 	notes       []string // see Program.Notes
 	splits      bool     // see compiled
@@ -163,7 +164,7 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 	if q.Op == gojq.OpAdd && cutsOffset(q.Left, q.Right) {
 		r.note("`[:19] + \"Z\"` drops the offset of a time such as 2026-03-01T14:32:07+01:00; with decimal numbers, fromdate and comparisons take the whole time")
 	}
-	spells := r.exact && q.Op == gojq.OpAdd && spellsOut(q.Left, q.Right)
+	spells := q.Op == gojq.OpAdd && (r.exact && spellsOut(q.Left, q.Right) || r.checked && continuesText(q))
 	restore := r.path(r.inPath || takesPath[name])
 	left, err := r.closure(q.Left)
 	restore()

@@ -10,7 +10,7 @@ import (
 
 // term rewrites a term with its suffixes.
 func (r *rewriter) term(t **gojq.Term) error {
-	if r.depth++; r.depth > expressionDepth && !r.strict { // it has passed without its guards
+	if r.depth++; r.depth > expressionDepth && !r.guarded { // it has passed without its guards
 		return fmt.Errorf("it is nested more than %d levels deep", expressionDepth)
 	}
 	defer func() { r.depth-- }()

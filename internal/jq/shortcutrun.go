@@ -27,7 +27,7 @@ func truthy(v any) bool { return v != nil && v != false }
 
 func comparison(holds func(int) bool) operation {
 	return func(m *machine, l, r any) (any, bool) {
-		if m.budget.compared(l, r) != nil || m.misordered(l, r, holds) {
+		if m.budget.compared(l, r) != nil || m.misordered(l, r, holds) || m.mixesTypes(l, r) {
 			return nil, false
 		}
 		m.reportTimes(l, r, holds)

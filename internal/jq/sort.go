@@ -118,7 +118,7 @@ func (m *machine) checkItems(first, second sortItem, hasTimes bool) {
 			gojq.Preview(first.by), gojq.Preview(second.by), timeAdvice)
 	}
 	if l, r := onlyItem(first.by), onlyItem(second.by); m.misordered(l, r, func(c int) bool { return c <= 0 }) {
-		_ = m.doubt(!m.lenient && hasCents(l) && hasCents(r), misorder{l, r}) // others may be versions
+		_ = m.doubt(!m.inherited && hasCents(l) && hasCents(r), misorder{l, r}) // others may be versions
 	}
 }
 

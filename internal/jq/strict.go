@@ -24,13 +24,7 @@ func (p *Program) Strict() (*Program, error) {
 	if !p.decimal {
 		return nil, p.invalid(errors.New("strict evaluation needs decimal numbers"))
 	}
-	strict, err := compile(compiled{text: p.text, variables: p.variables, decimal: true, exact: p.exact, strict: true})
-	if err != nil {
-		return nil, err
-	}
-	// These are read from the shape of the expression, which the guards have changed.
-	strict.reach, strict.named, strict.conversions, strict.others = p.reach, p.named, p.conversions, p.others
-	return strict.ForColumns(p.columns, p.lenient), nil
+	return p.recompile(compiled{exact: p.exact, checked: p.checked, strict: true}), nil
 }
 
 // refusesNull ends a strict run if an operand of arithmetic is null.
@@ -79,7 +73,7 @@ func (s *State) read(ctx context.Context, p *Program, values []any, finish finis
 	return result, err
 }
 
-var errLostDigits = errors.New("its result depends on digits that were lost; round on purpose, as in (… | round(2))")
+var errLostDigits = errors.New("its result depends on digits that were lost, as in 10 / 3; round on purpose, as in (… | round(2))")
 
 func (m *machine) exactResult(result any) (any, error) {
 	result, err := m.settled(result)

@@ -24,14 +24,16 @@ const (
 	presentGuard = "strict present"
 	booleanGuard = "strict boolean"
 	nullTest     = "strict is null" // never fails, and returns true or false
+
+	orderedGuard  = "checked ordered"
+	summandsGuard = "checked summands"
+	sortableGuard = "checked sortable"
 )
 
 var guards = map[string]*guard{
 	presentGuard: {
 		shortcut: func(_ *machine, v any, _ []any) (any, bool) { return v, v != nil },
-		fault: func(name string, _ any) string {
-			return fmt.Sprintf("%s is missing or null; if it is optional, give it a default with // or test it with == null", name)
-		},
+		fault:    func(name string, _ any) string { return missingValue(name) },
 	},
 	booleanGuard: {
 		shortcut: func(_ *machine, v any, _ []any) (any, bool) {
@@ -45,6 +47,10 @@ var guards = map[string]*guard{
 		},
 	},
 	nullTest: {shortcut: func(_ *machine, v any, _ []any) (any, bool) { return v == nil, true }},
+
+	orderedGuard:  guardFor(orderFault),
+	summandsGuard: guardFor(summandsFault),
+	sortableGuard: guardFor(sortFault),
 }
 
 func (m *machine) guardFunctions() (all []gojq.CompilerOption) {

@@ -163,7 +163,7 @@ func (p *Program) tracingCopy(query *gojq.Query) (*Program, error) {
 	}
 	i := slices.IndexFunc(c.query.FuncDefs, func(def *gojq.FuncDef) bool { return def.Name == traceFunction })
 	c.query.FuncDefs[i].Body = callOf("__operand", callOf("$site"))
-	return c.ForColumns(p.columns, p.lenient), nil // it has no machine yet
+	return c.ForColumns(p.columns, p.inherited), nil // it has no machine yet
 }
 
 type siteKey struct{}

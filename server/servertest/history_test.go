@@ -292,7 +292,7 @@ func versionOf(t testing.TB, db historian, fold string) firn.FoldVersion {
 	}
 	for _, d := range defined {
 		if d.Name == fold {
-			f, err := snapshot.Parse(d.Source, d.Numbers)
+			f, err := snapshot.ParseStored(&d)
 			if err != nil {
 				t.Fatal(err)
 			}

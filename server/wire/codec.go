@@ -57,6 +57,11 @@ func (v Version) parseInto(m Message, body []byte) error {
 	if failed != "" {
 		return firn.Errorf(firn.ErrInvalid, "the body of a %v frame (%d bytes) is malformed at its %s", m.Kind(), len(body), failed)
 	}
+	if list, ok := m.(*DefinitionList); ok && v == ProtocolVersionMin { // such a node has no other rules
+		for i := range list.Definitions {
+			list.Definitions[i].Lenient = list.Definitions[i].Numbers != ""
+		}
+	}
 	if skipped && isStrict(m) {
 		return firn.Errorf(firn.ErrUnsupported, "the %v request has a field that the node does not know, so nothing was done; upgrade the node to the client's release", m.Kind())
 	}

@@ -58,6 +58,9 @@ func DumpState(l *dump.Line, stream string, version firn.FoldVersion, revision u
 	if marks.Has(command.MarkExact) {
 		l.Flag("exact", true)
 	}
+	if marks.Has(command.MarkCheckedRules | command.MarkCheckedSteps) {
+		l.Flag("checked", true)
+	}
 	if marks.Has(command.MarkRounded) {
 		l.Flag("rounded", true)
 	}

@@ -15,18 +15,18 @@ import (
 type Wanted struct {
 	Aliases []firn.FoldVersion // their snapshots count as well
 
-	// Exact says that the results of the fold or its upcasters have changed with
-	// command.VersionExactRules. A snapshot from before is then used only if it stands for hidden events.
+	// Marks say in which ways the fold or its upcasters compute differently since some cluster version. A
+	// snapshot that lacks one is used only if it stands for hidden events.
 	//
 	// Both kinds have one version. A second version would push the snapshots of an earlier definition
 	// out of the list, and a rollback may need those.
-	Exact bool
+	Marks command.SnapshotMarks
 }
 
 // Found is a snapshot that a load can start from.
 type Found struct {
 	*firn.Snapshot      // nil: there is none
-	Outdated       bool // see [Wanted.Exact]
+	Outdated       bool // see [Wanted.Marks]
 }
 
 func (f Found) supersedes(other Found) bool {
@@ -55,7 +55,7 @@ func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, wanted Wante
 	if err != nil {
 		return newest, err
 	}
-	s := search{db: l.DB, stream: q.Stream, status: st, exact: wanted.Exact}
+	s := search{db: l.DB, stream: q.Stream, status: st, marks: wanted.Marks}
 	newest, err = s.newestIn(list, q.Version)
 	for _, alias := range wanted.Aliases {
 		other, err := s.newestIn(list, alias)
@@ -74,7 +74,7 @@ type search struct {
 	db     pebbledb.Reader
 	stream string
 	status *lookup.Status
-	exact  bool
+	marks  command.SnapshotMarks
 }
 
 func (s *search) newestIn(list *List, version firn.FoldVersion) (Found, error) {
@@ -142,6 +142,6 @@ func (s *search) read(fold *Fold, revision uint64) (Found, error) {
 			Stream: s.stream, Fold: fold.Name, Version: fold.Version, Revision: firn.Revision(revision), State: state,
 			Partial: marks.Has(command.MarkPartial), Rounded: marks.Has(command.MarkRounded),
 		},
-		Outdated: s.exact && !marks.Has(command.MarkExact),
+		Outdated: s.marks&^marks != 0,
 	}, nil
 }

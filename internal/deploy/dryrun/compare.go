@@ -2,6 +2,7 @@ package dryrun
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -15,6 +16,8 @@ import (
 
 // Change is a change of any number of folds, views, upcasters and schemas.
 type Change struct {
+	Succession Succession
+
 	InForce []firn.Definition
 	Next    []firn.Definition // an empty source deletes
 
@@ -124,13 +127,10 @@ func (c *Change) After() []firn.Definition {
 	all := slices.Clone(c.InForce)
 	for _, next := range c.Next {
 		i := slices.IndexFunc(all, func(d firn.Definition) bool { return d.Class == next.Class && d.Name == next.Name })
-		numbers := firn.DecimalNumbers
+		next.Numbers = cmp.Or(next.Numbers, numbersOf(all[max(i, 0):i+1], next.Name))
+		c.Succession.Complete(&next, all[max(i, 0):i+1]...)
 		if i >= 0 {
-			numbers = all[i].Numbers
 			all = slices.Delete(all, i, i+1)
-		}
-		if next.Numbers == "" {
-			next.Numbers = numbers
 		}
 		if len(next.Source) > 0 {
 			all = append(all, next)
@@ -161,11 +161,12 @@ func newSide(all []firn.Definition, o Options) (s side, err error) {
 	return s, err
 }
 
-// changes reports whether the text or the numbers of a definition change.
+// changes reports whether the text or the meaning of a definition changes.
 func (c *comparison) changes(class firn.DefinitionClass, name string) bool {
 	return slices.ContainsFunc(c.Next, func(next firn.Definition) bool {
 		return next.Class == class && next.Name == name && !slices.ContainsFunc(c.InForce, func(d firn.Definition) bool {
-			return d.Class == class && d.Name == name && bytes.Equal(d.Source, next.Source) && (next.Numbers == "" || next.Numbers == d.Numbers)
+			isMoved := d.Lenient && c.Succession.Moves && !c.Succession.BeforeVersion8
+			return d.Class == class && d.Name == name && bytes.Equal(d.Source, next.Source) && (next.Numbers == "" || next.Numbers == d.Numbers) && !isMoved
 		})
 	})
 }

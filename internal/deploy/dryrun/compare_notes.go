@@ -146,7 +146,7 @@ func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Opt
 	if c.after.readers, err = o.readReaders(firn.FoldDefinition); err != nil {
 		return nil, err
 	}
-	view, err := o.ParseView(source, c.after.folds)
+	view, err := o.ParseView(&firn.Definition{Source: source}, c.after.folds)
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ func (s *shapes) shown(ctx context.Context, stored firn.Event) (Event, error) {
 func (o *Options) readUpcasters() (all []*upcaster.Definition, _ error) {
 	defined, err := o.definitions(firn.UpcasterDefinition)
 	for _, d := range defined {
-		if u, err := upcaster.Parse(d.Source, d.Numbers); err == nil {
+		if u, err := upcaster.ParseStored(&d); err == nil {
 			all = append(all, u)
 		}
 	}
@@ -114,13 +114,13 @@ func (r *readers) add(d *firn.Definition, parseView ViewParser) error {
 		}
 		return err
 	case firn.FoldDefinition:
-		fold, err := snapshot.Parse(d.Source, d.Numbers)
+		fold, err := snapshot.ParseStored(d)
 		if err == nil {
 			r.folds[d.Name], r.followers = fold, append(r.followers, foldFollower(fold))
 		}
 		return err
 	}
-	view, err := parseView(d.Source, r.folds)
+	view, err := parseView(d, r.folds)
 	if err == nil {
 		r.followers = append(r.followers, view)
 	}

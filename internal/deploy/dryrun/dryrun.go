@@ -57,7 +57,7 @@ type Options struct {
 func (o *Options) mayRead(prefix string) bool { return o.MayRead == nil || o.MayRead(prefix) }
 
 // ViewParser reads the definition of a view, which may name one of the folds.
-type ViewParser func(source []byte, folds map[string]*snapshot.Declared) (*Follower, error)
+type ViewParser func(view *firn.Definition, folds map[string]*snapshot.Declared) (*Follower, error)
 
 func (o *Options) definitions(class firn.DefinitionClass) ([]firn.Definition, error) {
 	if o.Definitions == nil {

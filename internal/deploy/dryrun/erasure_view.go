@@ -18,7 +18,7 @@ func ErasedView(ctx context.Context, store Store, source []byte, o Options) (Era
 	if err != nil {
 		return ErasureReport{}, err
 	}
-	view, err := o.ParseView(source, defined.folds)
+	view, err := o.ParseView(&firn.Definition{Source: source}, defined.folds)
 	if err != nil {
 		return ErasureReport{}, err
 	}

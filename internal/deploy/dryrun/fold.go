@@ -102,7 +102,7 @@ func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
 	}
 	var others []*snapshot.Declared
 	for _, d := range inForce {
-		if other, err := snapshot.Parse(d.Source, d.Numbers); err == nil {
+		if other, err := snapshot.ParseStored(&d); err == nil {
 			others = append(others, other)
 		}
 	}

@@ -116,7 +116,7 @@ func (r foldRow) Rounded() bool                                   { return snaps
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
 		HasPast: true, On: fold.RuleTexts(),
-		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
+		Class: firn.FoldDefinition, Name: fold.Name(), Version: fold.Category() + " " + fold.RulesID(),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || len(fold.Constraints()) > 0,
 		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
 		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),

@@ -81,7 +81,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upcaster.Definition, category string, notes []string) {
 	all, category = []*upcaster.Definition{u}, u.Category
 	for _, d := range inForce {
-		other, err := upcaster.Parse(d.Source, d.Numbers)
+		other, err := upcaster.ParseStored(&d)
 		switch replaced := d.Name == u.Name; {
 		case !replaced && err != nil:
 			notes = append(notes, fmt.Sprintf("the active upcaster %s cannot be read, and is skipped in this check: %v", d.Name, err))

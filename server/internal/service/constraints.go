@@ -73,7 +73,7 @@ func (sh *shapes) withConstraintIDs(fold *snapshot.Declared) *shapes {
 	}
 	version := sh.version(sh.ownVersion(fold), fold.Category()+"-")
 	if touching(sh.unread, fold.Category()) == nil {
-		sh.stateRules = hashRules(fmt.Appendf(nil, "%q %x %q", fold.Name(), version, fold.Conserved()))
+		sh.stateRules = hashRules(fmt.Appendf(nil, "%q %s %x %q", fold.Name(), fold.RulesID(), sh.upcasters.For(fold.Category()).Hash(), fold.Conserved()))
 	}
 	if len(fold.Unique()) > 0 {
 		sh.uniqueBuild = unique.IDOf(fold, version)
@@ -96,7 +96,7 @@ func (f constrainingFolds) Offer(s firn.Snapshot) {
 func (sh *shapes) withVersion(s firn.Snapshot) madeSnapshot {
 	own := sh.ownVersion(sh.folds[s.Fold])
 	s.Version = sh.version(own, s.Stream)
-	return madeSnapshot{s, sh.foldsExactly(own, s.Stream)}
+	return madeSnapshot{s, sh.marks(own, s.Stream)}
 }
 
 func (f constrainingFolds) Load(ctx context.Context, fold, stream string) (snapshot.Computed, engine.StreamEnd, error) {

@@ -32,7 +32,7 @@ func (df definer) nextBody(ctx context.Context, r *Replica, change *definitionCh
 	case len(text) == 0:
 		return nil, nil
 	case change.class == firn.ViewDefinition:
-		return changeView(r.Engine, change.id, change.name, text, change.rebuild)
+		return changeView(r.Engine, change, text)
 	case hasNumbers(change.class):
 		return df.changeRules(ctx, r, change, text)
 	}

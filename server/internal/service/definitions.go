@@ -18,6 +18,10 @@ type source struct {
 	Rebuild string       `json:"rebuild,omitempty"` // of a view: the id of the last request to rebuild it
 	Numbers firn.Numbers `json:"numbers,omitempty"` // "": a binary fold or upcaster, or an inherited view
 
+	// See [firn.Definition]. Both exist since command.VersionCheckedRules.
+	Checked     bool   `json:"checked,omitempty"` // it is not lenient
+	SnapshotsOf string `json:"snapshots_of,omitempty"`
+
 	command.Protection // of a fold
 }
 
@@ -36,7 +40,8 @@ type definitionChange struct {
 	expect firn.Expectation
 	firn.DefineOptions
 
-	rebuild bool // of a view
+	rebuild  bool // of a view
+	deployed bool // it is a part of a deployment
 }
 
 func (c *definitionChange) checkText(text []byte) error {
@@ -128,11 +133,23 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	if err != nil {
 		return none, withID(author.hideStream(err), id)
 	}
-	return firn.Definition{
-		Class: class, Name: name, Version: result.Version,
-		Position: result.Appended.Position, Time: result.Appended.Time, Actor: author.name, Source: text,
-		Numbers: shownNumbers(r.Engine, &engine.Definition{Class: item.Class, Body: item.Body}),
-	}, nil
+	stored := &engine.Definition{
+		Class: item.Class, Name: name, Body: item.Body, Version: result.Version,
+		Position: result.Appended.Position, Time: result.Appended.Time, Actor: author.name,
+	}
+	return shownDefinition(r.Engine, stored, text), nil
+}
+
+func shownDefinition(e *engine.Engine, d *engine.Definition, text []byte) firn.Definition {
+	shown := firn.Definition{
+		Class: firn.DefinitionClass(d.Class), Name: d.Name, Version: d.Version,
+		Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text, Numbers: shownNumbers(e, d), Applied: d.Applied,
+	}
+	if shown.Numbers != "" {
+		rules := rulesOf(d)
+		shown.Lenient, shown.SnapshotsOf = rules.Lenient, rules.SnapshotsOf
+	}
+	return shown
 }
 
 // Definitions is [firn.Definitions.Definitions].
@@ -195,10 +212,7 @@ func sources(e *engine.Engine, found []engine.Definition) ([]firn.Definition, er
 		if err != nil {
 			return nil, err
 		}
-		list[i] = firn.Definition{
-			Class: firn.DefinitionClass(d.Class), Name: d.Name, Version: d.Version,
-			Position: d.Position, Time: d.Time, Actor: d.Actor, Source: text, Numbers: shownNumbers(e, d), Applied: d.Applied,
-		}
+		list[i] = shownDefinition(e, d, text)
 	}
 	return list, nil
 }

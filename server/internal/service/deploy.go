@@ -148,7 +148,7 @@ func (df definer) deployedDefinition(ctx context.Context, r *Replica, d *firn.De
 	if !slices.Contains(command.PlannedClasses(), item.Class) {
 		return item, firn.Errorf(firn.ErrInvalid, "the definitions in a deployment must be folds, views, upcasters or schemas")
 	}
-	change := definitionChange{class: d.Class, name: d.Name}
+	change := definitionChange{class: d.Class, name: d.Name, deployed: true}
 	if err := change.checkText(d.Source); err != nil {
 		return item, err
 	}

@@ -2,41 +2,67 @@ package service
 
 import (
 	"context"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/snapshot"
 )
 
-// Decimal rules have changed their results with command.VersionExactRules, so older snapshots may
-// have other states. See docs/internals/decisions/jq.md.
+// Decimal rules have changed their results with command.VersionExactRules, and rules that are not lenient
+// fail for more events. So older snapshots may have other states. See docs/internals/decisions/jq.md.
 
 // upcastsExactly reports whether the events of a stream may differ from those in cluster version 5.
 func (sh *shapes) upcastsExactly(stream string) bool {
 	return sh.upcasters.For(firn.Category(stream)).Exact()
 }
 
-// foldsExactly is the same for the states of a fold, given its own version.
-func (sh *shapes) foldsExactly(own firn.FoldVersion, stream string) bool {
-	return sh.exactFolds[own] || sh.upcastsExactly(stream)
+// marksOf returns those that a fold gives its snapshots, apart from its upcasters.
+func marksOf(f *snapshot.Declared) (marks command.SnapshotMarks) {
+	if f.Exact() {
+		marks |= command.MarkExact
+	}
+	if f.MayRefuse() {
+		marks |= command.MarkCheckedRules
+	}
+	return marks
 }
 
-// isExactForClient reports whether a client has computed a snapshot from events that were upcast exactly.
+// marks returns those of the snapshots that a fold makes today, given its own version.
+func (sh *shapes) marks(own firn.FoldVersion, stream string) command.SnapshotMarks {
+	marks, isDeclared := sh.foldMarks[own]
+	rules := sh.upcasters.For(firn.Category(stream))
+	if rules.Exact() {
+		marks |= command.MarkExact
+	}
+	if rules.MayRefuse() && (isDeclared || own == mergeVersion) { // a client's states are its own
+		marks |= command.MarkCheckedSteps
+	}
+	return marks
+}
+
+var mergeVersion = snapshot.Merge.Version(nil)
+
+// marksForClient has MarkExact if a client has computed a snapshot from events that were upcast exactly.
 // It may have held the state since before the cluster version was raised. The store does not record when
 // that was, so a state from before this replica served, or without ReadAt, counts as older. That costs only
 // a slower load.
-func (sh *shapes) isExactForClient(r *Replica, s *firn.Snapshot) bool {
-	return sh.upcastsExactly(s.Stream) && s.ReadAt > r.firstHead
+func (sh *shapes) marksForClient(r *Replica, s *firn.Snapshot) command.SnapshotMarks {
+	if sh.upcastsExactly(s.Stream) && s.ReadAt > r.firstHead {
+		return command.MarkExact
+	}
+	return 0
 }
 
 // madeSnapshot is a snapshot on its way into the log.
 type madeSnapshot struct {
 	firn.Snapshot
-	exact bool // see command.MarkExact
+	marks command.SnapshotMarks // see shapes.marks
 }
 
 // renewSnapshots precedes a change of a stream. The snapshots that a truncation or a limit makes needed are
-// kept as they are. So those from before command.VersionExactRules are computed again, while that is possible.
+// kept as they are. So those that lack a mark are computed again, while that is possible.
 func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, change firn.Life) error {
 	cut, truncates := change.(firn.Truncate)
 	_, limits := change.(firn.Limits)
@@ -48,7 +74,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 		return nil // the change is refused, with the leader's address
 	}
 	sh := s.shapes.of(r.Engine)
-	if len(sh.exactFolds) == 0 && !sh.upcastsExactly(stream) {
+	if !slices.ContainsFunc(append(sh.foldsFor(firn.Category(stream)), snapshot.Merge), func(f *snapshot.Declared) bool { return sh.marks(sh.ownVersion(f), stream) != 0 }) {
 		return nil
 	}
 	// Of each fold, the first one that the truncation leaves. A limit moves on, so it takes the newest.
@@ -63,7 +89,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 	}
 	for _, info := range chosen {
 		f := sh.foldWithVersion(stream, info.Version)
-		if f == nil || info.Needed || !sh.foldsExactly(f.Version(nil), stream) {
+		if f == nil || info.Needed || sh.marks(f.Version(nil), stream) == 0 {
 			continue
 		}
 		// If the fold fails, or takes too long, the old snapshot is all that will be left of the events.

@@ -34,6 +34,7 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	operates := refusal == nil && who.CoversSome(firn.RightOperate, "")
 	status.Warnings = append(status.Warnings, g.s.options.Node.AccessWarnings(operates)...)
 	status.Warnings = append(status.Warnings, g.s.failingUniqueWarnings(operates)...)
+	status.Warnings = append(status.Warnings, g.s.lenientWarnings(operates || refusal == nil && who.CoversSome(firn.RightDefine, ""))...)
 	if refusal == nil && countsSchedules(who) {
 		status.Warnings = append(status.Warnings, g.s.failedSchedulesWarnings()...)
 	}

@@ -108,13 +108,13 @@ func seesDefinition(u *security.Account, d *firn.Definition) bool {
 		settings, _, err := group.Decode(d.Name, d.Source)
 		return err == nil && principal{Account: u}.seesGroup(&settings)
 	case firn.FoldDefinition:
-		f, err := snapshot.Parse(d.Source, d.Numbers)
+		f, err := snapshot.ParseStored(d)
 		return err == nil && u.UsesCategory(f.Category())
 	case firn.ViewDefinition:
 		v, err := definition.Parse(d.Source, false)
 		return err == nil && query.MayQuery(v, sqlCaller{who: &principal{Account: u}})
 	case firn.UpcasterDefinition:
-		up, err := upcaster.Parse(d.Source, d.Numbers)
+		up, err := upcaster.ParseStored(d)
 		return err == nil && u.UsesCategory(up.Category)
 	case firn.SchemaDefinition:
 		of, _, err := parseSchema(d.Source)

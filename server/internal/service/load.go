@@ -36,14 +36,11 @@ func (s *Service) Load(ctx context.Context, q firn.LoadQuery) (engine.Loading, e
 
 // load loads from an engine, with these definitions.
 func (sh *shapes) load(ctx context.Context, e *engine.Engine, now time.Time, q firn.LoadQuery, aliases ...firn.FoldVersion) (engine.Loading, error) {
-	load := e.Load
-	if sh.exactFolds[q.Version] || !q.Raw && sh.upcastsExactly(q.Stream) {
-		load = e.LoadExact
-	}
+	marks := sh.foldMarks[q.Version]
 	if !q.Raw {
-		q.Version = sh.version(q.Version, q.Stream)
+		marks, q.Version = sh.marks(q.Version, q.Stream), sh.version(q.Version, q.Stream)
 	}
-	found, err := load(ctx, q, now, aliases...)
+	found, err := e.LoadMarked(ctx, q, now, marks, aliases...)
 	if err != nil || q.Raw || !sh.any {
 		return found, err
 	}

@@ -124,10 +124,10 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
-		exact := l.shapes.foldsExactly(q.Version, l.stream)
+		marks := l.shapes.marks(q.Version, l.stream)
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
 			made.ReadAt = found.Head
-			l.offers.add(madeSnapshot{made, exact})
+			l.offers.add(madeSnapshot{made, marks})
 			return nil
 		})
 	})

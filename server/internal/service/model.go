@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -35,7 +36,7 @@ type readFold struct {
 func parseFold(d *engine.Definition) (f readFold) {
 	text, err := sourceOf(d)
 	if err == nil {
-		f.fold, err = snapshot.Parse(text, storedNumbers(d))
+		f.fold, err = snapshot.ParseStored(rulesOf(d))
 	}
 	if err != nil {
 		return readFold{unread: newUnread(d, text, err)}
@@ -72,7 +73,7 @@ func (m *model) newShapes(folds ...*compiled[readFold]) *shapes {
 	sh := &shapes{
 		model: m, upcasters: joined.registry, unread: joined.unread, any: len(m.upcasters) > 0, tags: m.tags, protections: m.protections,
 		folds: map[string]*snapshot.Declared{}, byCategory: map[string][]*snapshot.Declared{},
-		versions: map[*snapshot.Declared]firn.FoldVersion{}, exactFolds: map[firn.FoldVersion]bool{},
+		versions: map[*snapshot.Declared]firn.FoldVersion{}, foldMarks: map[firn.FoldVersion]command.SnapshotMarks{},
 	}
 	if joined.err != nil { // each upcaster was checked together with the others
 		sh.upcasters, _ = upcaster.NewRegistry()
@@ -86,9 +87,7 @@ func (m *model) newShapes(folds ...*compiled[readFold]) *shapes {
 		}
 		sh.versions[f.fold] = f.version
 		sh.byCategory[f.fold.Category()] = append(sh.byCategory[f.fold.Category()], f.fold)
-		if f.fold.Exact() {
-			sh.exactFolds[f.version] = true
-		}
+		sh.foldMarks[f.version] |= marksOf(f.fold)
 	}
 	return sh
 }

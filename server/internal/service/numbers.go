@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -75,7 +74,7 @@ func (df definer) changeRules(ctx context.Context, r *Replica, change *definitio
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}
-	return json.Marshal(body)
+	return body.succeeding(r.Engine, change)
 }
 
 func (df definer) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
@@ -152,9 +151,8 @@ func (df definer) neededSnapshots(ctx context.Context, e *engine.Engine, d *engi
 
 // dependsOnNumbers returns nil if no snapshot can: the definition has no jq, or cannot be read.
 func dependsOnNumbers(sh *shapes, e *engine.Engine, d *engine.Definition) func(*engine.SnapshotInfo) bool {
-	text := []byte(bodyOf(d).Source)
 	if d.Class == command.ClassFold {
-		fold, err := snapshot.Parse(text, storedNumbers(d))
+		fold, err := snapshot.ParseStored(rulesOf(d))
 		if err != nil || len(fold.Programs()) == 0 {
 			return nil
 		}
@@ -163,7 +161,7 @@ func dependsOnNumbers(sh *shapes, e *engine.Engine, d *engine.Definition) func(*
 			return firn.Category(info.Stream) == fold.Category() && info.Version == sh.version(version, info.Stream)
 		}
 	}
-	u, err := upcaster.Parse(text, storedNumbers(d))
+	u, err := upcaster.ParseStored(rulesOf(d))
 	if err != nil || len(u.Programs()) == 0 {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/server/wire"
 )
 
 // Parsers check files of definitions as a node would.
@@ -51,6 +52,10 @@ func (s planStore) DefinitionVersions(ctx context.Context, class firn.Definition
 
 func (s planStore) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
 	return loadedOf(s.Guard.Load(ctx, q))
+}
+
+func (s planStore) Status(context.Context, string) (wire.ClusterStatus, error) {
+	return s.s.options.Node.Status()
 }
 
 func (s planStore) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {

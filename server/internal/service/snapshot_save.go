@@ -55,7 +55,7 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	}
 	sh := s.shapes.of(r.Engine)
 	if planted.Is(planted.SnapshotBelieved) {
-		return s.storeSnapshot(ctx, actor, madeSnapshot{given, true})
+		return s.storeSnapshot(ctx, actor, madeSnapshot{given, command.MarkExact | command.MarkCheckedRules | command.MarkCheckedSteps})
 	}
 	if f := sh.foldWithVersion(given.Stream, given.Version); f != nil {
 		if _, _, err := r.Log.Leadership(); err != nil {
@@ -71,7 +71,7 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	if sh.hasFold(given.Fold) {
 		given.Fold = fmt.Sprintf("%.*s", firn.FoldNameBytesMax, clientFoldPrefix+given.Fold)
 	}
-	return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.isExactForClient(r, &given)})
+	return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.marksForClient(r, &given)})
 }
 
 // computeSnapshot returns a fold's state at a revision; nil if that event is hidden.
@@ -90,7 +90,7 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 		}
 		// Not found.Version, which is another one if a damaged snapshot was skipped.
 		own := l.fold.Version(nil)
-		made = &madeSnapshot{exact: l.shapes.foldsExactly(own, stream), Snapshot: firn.Snapshot{
+		made = &madeSnapshot{marks: l.shapes.marks(own, stream), Snapshot: firn.Snapshot{
 			Stream: stream, Fold: fold, Version: l.shapes.version(own, stream), Revision: c.Revision, State: c.State,
 			Partial: found.Partial, Rounded: c.Rounded, ReadAt: found.Head,
 		}}
@@ -135,7 +135,7 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept madeSnap
 	_, err = s.propose(ctx, command.AppendItem(nil, &command.Snapshot{
 		Actor: []byte(actor), Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
 		Revision: kept.Revision, Partial: kept.Partial, State: kept.State, ReadAt: kept.ReadAt,
-		Exact: kept.exact, Rounded: kept.Rounded,
+		Exact: kept.marks.Has(command.MarkExact), Checked: kept.marks &^ command.MarkExact, Rounded: kept.Rounded,
 	}))
 	return err
 }

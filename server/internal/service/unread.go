@@ -49,7 +49,7 @@ type readUpcaster struct {
 func parseUpcaster(d *engine.Definition) (u readUpcaster) {
 	text, err := sourceOf(d)
 	if err == nil {
-		u.definition, err = upcaster.Parse(text, storedNumbers(d))
+		u.definition, err = upcaster.ParseStored(rulesOf(d))
 	}
 	if err != nil {
 		return readUpcaster{unread: newUnread(d, text, err)}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -149,7 +148,8 @@ func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []definit
 	for i := range defined {
 		body := bodyOf(&defined[i])
 		sources = append(sources, definition.Source{
-			Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild, Inherited: body.Numbers == "",
+			Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild,
+			Inherited: body.Numbers == "", Lenient: !body.Checked,
 		})
 	}
 	sh, err := s.shapesAt(e, at)
@@ -215,8 +215,9 @@ func (sh viewShapes) Upcast(ctx context.Context, e *firn.Event) error {
 	return sh.event(ctx, e)
 }
 
-// changeView checks a view's definition, and returns its body. rebuild asks for a new build.
-func changeView(e *engine.Engine, id firn.ID, name string, text []byte, rebuild bool) ([]byte, error) {
+// changeView checks a view's definition, and returns its body.
+func changeView(e *engine.Engine, change *definitionChange, text []byte) ([]byte, error) {
+	name := change.name
 	d, err := parseView(e, text)
 	if err != nil {
 		return nil, err
@@ -232,10 +233,10 @@ func changeView(e *engine.Engine, id firn.ID, name string, text []byte, rebuild 
 	if !d.Inherited {
 		body.Numbers = firn.DecimalNumbers
 	}
-	if rebuild {
-		body.Rebuild = id.String()
+	if change.rebuild {
+		body.Rebuild = change.id.String()
 	}
-	return json.Marshal(body)
+	return body.succeeding(e, change)
 }
 
 // rebuildView defines a view again with its source, and the id as what tells the new build apart.

@@ -33,7 +33,7 @@ func TestWhichRulesAreAdditive(t *testing.T) {
 	} {
 		for _, rule := range rules {
 			const view = "{view: v, category: c, key: $event.type, columns: {n: integer, total: decimal, name: text}, on: {A: '%s'}}"
-			f, err := ParseFollower(fmt.Appendf(nil, view, rule), nil)
+			f, err := ParseFollower(&firn.Definition{Source: fmt.Appendf(nil, view, rule)}, nil)
 			if err != nil {
 				t.Errorf("%s: %v", rule, err)
 			} else if f.Subtracts != (reason == "") || !strings.Contains(f.NotAdditive, reason) {

@@ -31,8 +31,9 @@ type Definition struct {
 	Numbers firn.Numbers // of its own rules, and of its key
 
 	// Inherited says that the view was first defined before the cluster had decimal numbers, and has
-	// never asked for them. Its rules are lenient, so that an upgrade keeps the rows that were right.
+	// never asked for them. Its % drops fractions, so that an upgrade keeps the rows that were right.
 	Inherited bool
+	Lenient   bool // see [firn.Definition]
 
 	Retention     time.Duration // of its history; 0: there is no limit
 	RetentionText string        // as the user wrote it
@@ -62,16 +63,21 @@ var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 // Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
 // faults with their lines. For inherited, see [Definition.Inherited].
 func Parse(text []byte, inherited bool) (*Definition, error) {
+	return (&Source{Text: text, Inherited: inherited}).Parse()
+}
+
+// Parse is like the function [Parse].
+func (s *Source) Parse() (*Definition, error) {
 	// A definition that binds $index itself stores no indexes of items.
-	d, err := parse(text, inherited, false)
-	if err != nil && d != nil && d.hasEach && bytes.Contains(text, []byte("$index")) {
-		return parse(text, inherited, true)
+	d, err := s.parse(false)
+	if err != nil && d != nil && d.hasEach && bytes.Contains(s.Text, []byte("$index")) {
+		return s.parse(true)
 	}
 	return d, err
 }
 
-func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
-	root, err := strictyaml.Document(text, "view")
+func (s *Source) parse(hasIndex bool) (*Definition, error) {
+	root, err := strictyaml.Document(s.Text, "view")
 	if err != nil {
 		return nil, err
 	}
@@ -92,8 +98,8 @@ func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
 	}
 	stated := r.Numbers(entries)
 	d := &Definition{
-		Numbers: cmp.Or(stated, firn.DecimalNumbers), Inherited: inherited && stated != firn.DecimalNumbers,
-		History: true, hasIndex: hasIndex,
+		Numbers: cmp.Or(stated, firn.DecimalNumbers), Inherited: s.Inherited && stated != firn.DecimalNumbers,
+		Lenient: s.Lenient, History: true, hasIndex: hasIndex,
 	}
 	for _, part := range []struct {
 		key   string
@@ -111,7 +117,7 @@ func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
 	d.checkKeyed(&r, given)
 	switch {
 	case given["fold"] == nil:
-		d.rules = snapshot.ParseRules(&r, d.Name, given["initial"], given["on"], d.Numbers, d.variables()[1:]...)
+		d.rules = snapshot.ParseRules(&r, d.Name, given["initial"], given["on"], d.Numbers, d.Lenient, d.variables()[1:]...)
 	case given["each"] != nil && d.Fold != "":
 		r.Fault(given["fold"], "the view names a fold, whose rules cannot see $item; write the rules under on")
 	case given["initial"] != nil || given["on"] != nil:
@@ -120,7 +126,7 @@ func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
 		r.Fault(given["numbers"], "the view uses a fold, and inherits its numbers setting; set numbers in the fold")
 	}
 	for _, v := range [][2]string{{"$item", "each"}, {"$index", "each"}, {"$remembered", "remember"}} {
-		if r.Count() > 0 && given[v[1]] == nil && bytes.Contains(text, []byte(v[0])) {
+		if r.Count() > 0 && given[v[1]] == nil && bytes.Contains(s.Text, []byte(v[0])) {
 			r.Fault(root, "%s exists only in a view with %s", v[0], v[1])
 		}
 	}

@@ -19,8 +19,8 @@ func (p *Plan) makeExact() {
 	p.Definition = &d
 	for _, program := range []**jq.Program{&d.key, &d.each, &d.replace} {
 		if former := *program; former != nil {
-			*program = former.Exact()
-			p.RoutesMayRound = p.RoutesMayRound || *program != former
+			*program = former.ForDefinition(d.Lenient)
+			p.RoutesMayRound = p.RoutesMayRound || (*program).IsExact()
 		}
 	}
 	upcastsExactly := slices.ContainsFunc(d.Categories, p.Shapes.UpcastsExactly)
@@ -45,7 +45,7 @@ func (p *Plan) columnValue(c *Column, member, previous any, t *Target) (any, err
 		return nil, c.misfit(member, fmt.Sprintf("a quotient or a binary number must be rounded in the rule, as in (.total / 3 | round(%d)), or needs a column of another type", c.Places))
 	}
 	number, _ := member.(json.Number)
-	if err == nil || !p.MayRound || c.Type != firn.IntegerColumn {
+	if err == nil || !p.Lenient || !p.MayRound || c.Type != firn.IntegerColumn {
 		return value, err
 	}
 	if f, notANumber := number.Float64(); notANumber == nil && isNearlyWhole(f) {

@@ -13,8 +13,8 @@ import (
 
 // ParseFollower returns a view for a dry run. It computes keys and columns as a build does, but
 // stores no rows.
-func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.Follower, error) {
-	d, err := Parse(source, false)
+func ParseFollower(view *firn.Definition, folds map[string]*snapshot.Declared) (*dryrun.Follower, error) {
+	d, err := (&Source{Text: view.Source, Lenient: view.Lenient}).Parse()
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,9 @@ func (p *Plan) startTrial() (dryrun.Row, error) {
 func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err error) {
 	t, routed := input.(*Target)
 	if !routed {
-		t = &Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}
+		if t = (&Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}); r.passesOver(t.Entry) {
+			return nil
+		}
 	}
 	if r.state, err = r.StateBefore(r.state, t); err != nil {
 		return err

@@ -15,7 +15,7 @@ func TestKeysThatGiveARowForEachEvent(t *testing.T) {
 		`$event.position`: true, `$event.type + ($event.position | tostring)`: true,
 		`select($event.data.n > 0) | $event.id`: true, `[$event.stream, $event.revision] | join("/")`: true,
 	} {
-		f, err := ParseFollower(fmt.Appendf(nil, "{view: v, category: a, key: '%s', columns: {n: real}}", key), nil)
+		f, err := ParseFollower(&firn.Definition{Source: fmt.Appendf(nil, "{view: v, category: a, key: '%s', columns: {n: real}}", key)}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

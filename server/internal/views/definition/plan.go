@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 
@@ -58,7 +59,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	p.makeExact()
 	id, formerID := sha256.New(), sha256.New()
 	h := io.MultiWriter(id, formerID)
-	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", rowsVersion, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
+	fmt.Fprintf(h, "%d %q %q %s %q %q %t %d %q", rowsVersion, d.Name, d.Follows, p.fold.RulesID(), key, d.Indexes, d.History, d.Retention, rebuild)
 	for _, c := range d.Columns {
 		fmt.Fprintf(h, " %q %s", c.Name, c.Declared())
 		if c.times != nil {
@@ -69,6 +70,10 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	if d.Search != nil {
 		fmt.Fprintf(id, " %d %q", d.Search, WordsVersion)
 		fmt.Fprintf(formerID, " %d %q", d.Search, formerWordsVersion)
+	}
+	ignoresSome := slices.Contains(slices.Collect(maps.Values(p.fold.RuleTexts())), "ignore")
+	if dependsOnChecks := d.HasKey() || p.MayRound || ignoresSome; dependsOnChecks && !d.Lenient {
+		fmt.Fprint(h, " checked")
 	}
 	if d.DatesPartials() != d.History {
 		fmt.Fprint(h, " partials")

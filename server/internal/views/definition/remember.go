@@ -22,7 +22,7 @@ func (d *Definition) parseRemember(r *strictyaml.Reader, n *strictyaml.Node) {
 		r.Fault(n, "remember must map types to rules, as in {Lent: $event.data.member}, but is %s", strictyaml.Words(n))
 		n = nil
 	}
-	d.memory = snapshot.ParseRules(r, d.Name, strictyaml.Null(), n, d.Numbers).ForColumns(jq.Columns{}, d.Inherited)
+	d.memory = snapshot.ParseRules(r, d.Name, strictyaml.Null(), n, d.Numbers, d.Lenient).ForColumns(jq.Columns{}, d.Inherited)
 }
 
 // Memory is what a stream has remembered. The zero value is that of a stream without events.

@@ -14,7 +14,7 @@ type Source struct {
 	Text    []byte
 	Rebuild string // identifies the last request to rebuild it
 
-	Inherited bool // see [Definition.Inherited]
+	Inherited, Lenient bool // see [Definition]
 }
 
 // Shapes has the folds and upcasters as of one position.

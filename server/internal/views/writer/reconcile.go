@@ -15,7 +15,7 @@ func (w *Writer) readDefinitions(at firn.Position) (all []schema.View, err error
 	sources, shapes, err := w.definitions(at)
 	for _, source := range sources {
 		l := schema.View{Name: source.Name}
-		d, err := definition.Parse(source.Text, source.Inherited)
+		d, err := source.Parse()
 		var p *definition.Plan
 		if err == nil {
 			p, err = definition.NewPlan(d, shapes, source.Rebuild)

@@ -1,0 +1,67 @@
+package service
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+)
+
+// A definition from before command.VersionCheckedRules keeps its meaning until a deployment moves it,
+// or its text changes. See docs/internals/decisions/jq.md.
+
+// rulesOf returns what decides how a stored fold, view or upcaster computes.
+func rulesOf(d *engine.Definition) *firn.Definition {
+	body := bodyOf(d)
+	return body.rules(firn.DefinitionClass(d.Class))
+}
+
+func (b *source) rules(class firn.DefinitionClass) *firn.Definition {
+	return &firn.Definition{
+		Class: class, Source: []byte(b.Source), Numbers: cmp.Or(b.Numbers, firn.BinaryNumbers),
+		Lenient: b.Source != "" && !b.Checked, SnapshotsOf: b.SnapshotsOf,
+	}
+}
+
+// succeeding completes the body of a fold, a view or an upcaster, and returns what the log stores.
+func (b *source) succeeding(e *engine.Engine, change *definitionChange) ([]byte, error) {
+	versions, err := e.DefinitionVersions(command.Class(change.class), change.name)
+	if err != nil && !errors.Is(err, firn.ErrNotFound) {
+		return nil, err
+	}
+	earlier := make([]firn.Definition, len(versions))
+	for i := range versions {
+		earlier[i] = *rulesOf(&versions[i])
+	}
+	next := b.rules(change.class)
+	dryrun.Succession{BeforeVersion8: e.ClusterVersion() < command.VersionCheckedRules, Moves: change.deployed}.Complete(next, earlier...)
+	b.Checked, b.SnapshotsOf = !next.Lenient, next.SnapshotsOf
+	return json.Marshal(b)
+}
+
+// lenientWarnings lists the definitions that wait for the upgrade step.
+func (s *Service) lenientWarnings(showNames bool) []string {
+	r, err := s.current()
+	if err != nil || !showNames || r.Engine.ClusterVersion() < command.VersionCheckedRules {
+		return nil
+	}
+	var names []string
+	for _, class := range []command.Class{command.ClassUpcaster, command.ClassFold, command.ClassView} {
+		all, _ := r.Engine.Definitions(class)
+		for i := range all {
+			if !bodyOf(&all[i]).Checked {
+				names = append(names, fmt.Sprintf("%s %s", class, all[i].Name))
+			}
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"these definitions are from before 0.7, and still compute with missing values; run firn apply on their files to move them: " + strings.Join(names, ", ")}
+}
