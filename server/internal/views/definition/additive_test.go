@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/firndb/firn"
 )
 
 func TestWhichRulesAreAdditive(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/internal/deploy/dryrun"
+
+	"github.com/firndb/firn"
 )
 
 func TestKeysThatGiveARowForEachEvent(t *testing.T) {
