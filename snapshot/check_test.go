@@ -88,7 +88,7 @@ func TestCheckKeepsAnAccountRight(t *testing.T) {
 		{`{"balance":10}`, "Debited", `{"amount":-1}`, "refused: the constraint positive-amount does not hold"},
 		{`{"balance":10}`, "Closed", `{}`, `refused: the fold does not allow events of type "Closed"`},
 		{`{"balance":10}`, "Credited", `{"cents":500}`, "refused: the jq expression `.balance += $event.data.amount`: " +
-			"$event.data.amount is missing or null; if it is optional, give it a default with // or test it with == null"},
+			"$event.data.amount is missing or null; if it is optional, give it a default, as in (… // 0), or test it with == null"},
 	} {
 		if got := outcome(t, fold, c.state, newEvent(c.typ, c.data)); got != c.want {
 			t.Errorf("%s %s on %s gives\n%s, want\n%s", c.typ, c.data, c.state, got, c.want)
@@ -109,7 +109,7 @@ func TestCheckOfRulesAndConstraints(t *testing.T) {
 		{`{"n":1}`, ".", "true, true", "it gives several values"},
 		{`{"n":1}`, ".", "empty", "it gives no value"},
 		{`{"n":1}`, ".", ".funds <= 100", "the constraint c cannot be evaluated: the jq expression `.funds <= 100`: .funds is missing"},
-		{`{"n":1}`, ".n /= 3", "true", `the rule for "T" loses digits`},
+		{`{"n":1}`, ".n /= 3", "true", `the field "n" would lose digits`},
 		{`{"n":1}`, ".n = (.n / 3 | round(2))", "1 / 3 > .n", `{"n":0.33}`},
 		{`{"n":1}`, ".", "2 | sqrt | . * . > 2", "depends on digits that were lost"},
 		{`{"n":1}`, ".n = reduce range(110) as $i (1; . * 10000000000)", "true", "the next state cannot be stored"},
@@ -173,8 +173,15 @@ func TestConstraintsLeaveHistoryAndVersionAlone(t *testing.T) {
 		t.Error("constraints change the version")
 	}
 	history := func(yield func(firn.Event, error) bool) { yield(*newEvent("Credited", `{"cents":500}`), nil) }
-	if c, err := snapshot.Compute(t.Context(), constrained, nil, history); err != nil || string(c.State) != `{"balance":0}` {
-		t.Errorf("a stored event without an amount gives %s, %v", c.State, err)
+	if _, err := snapshot.Compute(t.Context(), constrained, nil, history); !errors.Is(err, firn.ErrProgram) {
+		t.Errorf("a stored event without an amount gives %v", err)
+	}
+	lenient, err := snapshot.ParseStored(&firn.Definition{Source: []byte(accountFold), Numbers: firn.DecimalNumbers, Lenient: true})
+	if err != nil || lenient.Version(nil) != constrained.Version(nil) {
+		t.Fatalf("the lenient fold has another version, or %v", err)
+	}
+	if c, err := snapshot.Compute(t.Context(), lenient, nil, history); err != nil || string(c.State) != `{"balance":0}` {
+		t.Errorf("in a lenient fold it gives %s, %v", c.State, err)
 	}
 }
 
