@@ -78,7 +78,7 @@ func (s *treeState) apply(e *firn.Event) error {
 		return err
 	}
 	s.tree.Merge(&patch)
-	s.rounded = s.rounded || e.Rounded
+	s.rounded = s.rounded || e.LostDigits
 	// Merging adds at most the size of the data and a comma. The state is only
 	// measured if that bound exceeds the limit.
 	if s.most += len(e.Data) + 1; s.most > firn.SnapshotBytesMax {
@@ -131,17 +131,16 @@ func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) (er
 	if s.value.IsNull() && s.fold.restarts() {
 		err = s.applyAfterEnd(ctx, e, values)
 	} else {
-		err = s.fold.applyRule(ctx, &s.value, e, values)
+		err = s.fold.rule(e).apply(ctx, &s.value, e, values)
 	}
-	if s.value.Rounded() || e.Rounded && s.fold.HasRule(e) {
+	if s.value.Rounded() || e.LostDigits && s.fold.HasRule(e) {
 		s.rounded = true
 	}
 	return err
 }
 
-// applyRule leaves the state unchanged if it fails. values is nil, or as for [StepWith].
-func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event, values []any) error {
-	r := d.rule(e)
+// apply leaves the state unchanged if it fails. values is nil, or as for [StepWith].
+func (r rule) apply(ctx context.Context, state *jq.State, e *firn.Event, values []any) error {
 	switch {
 	case r.program != nil && values != nil:
 		return state.Run(ctx, r.program, values...)

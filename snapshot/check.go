@@ -45,7 +45,7 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 	switch {
 	case e.Fault != nil:
 		return nil, refusal(ctx, "", errors.New(e.Fault.Message)) // without its position
-	case e.Rounded:
+	case e.LostDigits:
 		return nil, refusal(ctx, "", errUpcasterRounded)
 	case state == nil:
 		state = d.initial
@@ -167,7 +167,7 @@ func (d *Declared) nextValue(ctx context.Context, value *jq.State, r *rule, e *f
 	case r.strict != nil:
 		err = value.Run(ctx, r.strict, event...)
 	default:
-		err = d.applyRule(ctx, value, e, nil)
+		err = r.apply(ctx, value, e, nil)
 	}
 	if err != nil {
 		return nil, err

@@ -80,6 +80,23 @@ func TestEveryCommandStopsUntilItIsAcceptedByName(t *testing.T) {
 	}
 }
 
+func TestAMisspeltFieldStopsANewDefinition(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.store(`pay-1 Paid {"cents":500}`)
+	for class, text := range map[string]string{
+		"fold":     "{fold: f, category: pay, on: {Paid: .n += $event.data.cnts}}",
+		"view":     "{view: v, category: pay, key: $event.data.cnts + 1, columns: {cents: integer}}",
+		"upcaster": "{upcaster: u, category: pay, steps: [{type: Paid, from: 1, to: 2, jq: .cents = .cnts * 2}]}",
+	} {
+		r := o.run(text, class, "create", "-")
+		_, first, _ := strings.Cut(r.err, "the first error is at @1: ")
+		if r.status != exitOther || !strings.Contains(first, ".cnts is missing or null") || strings.Contains(r.err, "pay-1") {
+			t.Errorf("%s: %s", class, r.story())
+		}
+	}
+}
+
 func TestOrdinaryChangesNeedNoAcceptance(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)

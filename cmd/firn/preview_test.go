@@ -134,7 +134,7 @@ func TestUndo(t *testing.T) {
 		}
 		undo, _, _ = strings.Cut(undo, "\n")
 		changed := look()
-		o.want(exitDone, "", words(undo)...)
+		o.accepting(words(undo)...)
 		if got := look(); got != before || changed == before {
 			t.Errorf("%s\n%sbefore: %schanged: %sundone: %s", test.change, said, before, changed, got)
 		}

@@ -81,7 +81,9 @@ func (t Trial) excuseKnown(ctx context.Context, store Store, effects *dryrun.Eff
 		return nil
 	}
 	o.Check = true
-	before, err := dryrun.Compare(ctx, store, t.change(store, noted, &o), t.options(&o))
+	check := t.change(store, noted, &o)
+	check.Succession.Moves = false
+	before, err := dryrun.Compare(ctx, store, check, t.options(&o))
 	if err != nil {
 		return err
 	}
@@ -98,7 +100,7 @@ func (t Trial) excuseKnown(ctx context.Context, store Store, effects *dryrun.Eff
 
 func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {
 	return &dryrun.Change{
-		InForce: t.state.definitions(Kind.isDefinition), Next: next,
+		InForce: t.state.definitions(Kind.isDefinition), Next: next, Succession: t.state.succession,
 		All: !o.Sample, Check: o.Check, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
 	}
 }

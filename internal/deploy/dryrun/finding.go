@@ -1,10 +1,12 @@
 package dryrun
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 )
 
 // FindingKind says what a [Finding] is about. Programs read these words.
@@ -74,13 +76,14 @@ func (f *firstFailure) add(at firn.Position, err error) {
 
 // describe returns the end of the finding's text.
 func (f *firstFailure) describe(withValues bool) string {
-	switch {
-	case f.err == nil:
+	if f.err == nil {
 		return ""
-	case !withValues:
-		return fmt.Sprintf("; the first error, at @%d, may have stored values, so only --examples shows it", f.at)
 	}
-	return fmt.Sprintf("; the first error, at @%d: %v", f.at, f.err)
+	text := f.err.Error()
+	if !withValues {
+		text = cmp.Or(jq.WithoutValues(text), "it may quote stored values, so only --examples shows it")
+	}
+	return fmt.Sprintf("; the first error is at @%d: %s", f.at, text)
 }
 
 // Count writes a number with its noun.

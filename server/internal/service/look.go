@@ -124,10 +124,10 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
-		exact := l.shapes.foldsExactly(q.Version, l.stream)
+		marks := l.shapes.marks(q.Version, l.stream)
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
 			made.ReadAt = found.Head
-			l.offers.add(madeSnapshot{made, exact})
+			l.offers.add(madeSnapshot{made, marks})
 			return nil
 		})
 	})
@@ -157,7 +157,7 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 	s := firn.StreamState{
 		Stream: l.stream, Fold: l.fold.Name(), State: c.State,
 		Revision: c.Revision, Position: c.Position, Time: c.Time, Empty: c.Empty,
-		Begun: found.Begun, Past: found.Position, Open: found.Open, Partial: found.Partial, Rounded: c.Rounded,
+		Begun: found.Begun, Past: found.Position, Open: found.Open, Partial: found.Partial,
 	}
 	if c.Empty || c.Events > 0 {
 		return s, nil

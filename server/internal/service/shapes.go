@@ -34,7 +34,7 @@ type shapes struct {
 	unmade      []*unread                               // folds that cannot be read
 	protections engine.Protections
 
-	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with command.VersionExactRules
+	foldMarks map[firn.FoldVersion]command.SnapshotMarks // of all folds; see marksOf
 
 	// Set only by [model.only].
 	uniqueBuild unique.BuildID    // zero: the fold has no unique values
@@ -195,7 +195,7 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	if err := p.sh.event(ctx, &e); err != nil {
 		return stored, "", err
 	}
-	stored.StoredType, stored.TypesBetween, stored.Rounded, stored.Fault = e.StoredType, e.TypesBetween, e.Rounded, e.Fault
+	stored.StoredType, stored.TypesBetween, stored.LostDigits, stored.Fault = e.StoredType, e.TypesBetween, e.LostDigits, e.Fault
 	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}

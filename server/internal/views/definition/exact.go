@@ -19,8 +19,8 @@ func (p *Plan) makeExact() {
 	p.Definition = &d
 	for _, program := range []**jq.Program{&d.key, &d.each, &d.replace} {
 		if former := *program; former != nil {
-			*program = former.Exact()
-			p.RoutesMayRound = p.RoutesMayRound || *program != former
+			*program = former.ForDefinition(d.Lenient)
+			p.RoutesMayRound = p.RoutesMayRound || (*program).IsExact()
 		}
 	}
 	upcastsExactly := slices.ContainsFunc(d.Categories, p.Shapes.UpcastsExactly)
@@ -34,8 +34,8 @@ func (p *Plan) makeExact() {
 }
 
 // columnValue is [Column.Value] for a target. Exact rules give an integer column numbers that fitted
-// in earlier cluster versions, because the rule had rounded them. These mark the row instead of failing
-// it. previous is the column's value before the event.
+// in earlier cluster versions, because the rule had rounded them. These are rounded, and do not fail
+// the row. previous is the column's value before the event.
 //
 // The result must not depend on whether the row was in memory. If it was not, this is also called
 // for a member that the event has left as it was.
@@ -45,7 +45,7 @@ func (p *Plan) columnValue(c *Column, member, previous any, t *Target) (any, err
 		return nil, c.misfit(member, fmt.Sprintf("a quotient or a binary number must be rounded in the rule, as in (.total / 3 | round(%d)), or needs a column of another type", c.Places))
 	}
 	number, _ := member.(json.Number)
-	if err == nil || !p.MayRound || c.Type != firn.IntegerColumn {
+	if err == nil || !p.Lenient || !p.MayRound || c.Type != firn.IntegerColumn {
 		return value, err
 	}
 	if f, notANumber := number.Float64(); notANumber == nil && isNearlyWhole(f) {
@@ -66,7 +66,7 @@ func isNearlyWhole(f float64) bool {
 // isUnrounded reports whether a number is the float64 that was left of a quotient, a root or binary
 // arithmetic. That fails the row, because only the rule can say how to round it.
 func (p *Plan) isUnrounded(member any, t *Target) bool {
-	mayComeRounded := t.RouteRounded || t.Event.Rounded || p.upcastsInBinary
+	mayComeRounded := t.RouteRounded || t.LostDigits || p.upcastsInBinary
 	isBinary := p.fold.Numbers() == firn.BinaryNumbers
 	if !t.RowRounded && !mayComeRounded && !isBinary {
 		return false
