@@ -20,7 +20,7 @@ type Shape struct {
 	Schema      uint32
 	ContentType string // never changes
 	Data        []byte
-	Rounded     bool // see [firn.Event]
+	Rounded     bool // see LostDigits in [firn.Event]
 }
 
 // Rules are the steps for one category. They are immutable and safe for
@@ -32,8 +32,8 @@ type Rules struct {
 	leadTo map[typeVersion]bool // the results of the steps
 	taken  map[string]bool      // see storedName
 
-	hash5  [32]byte // of the same steps as cluster version 5 runs them
-	binary bool     // see ComputesInBinary
+	snapshotHash             [32]byte // see FoldVersion
+	exact, binary, mayRefuse bool     // of some step
 }
 
 // Empty reports whether there are no steps.

@@ -74,7 +74,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 		name := constraint.Name
 		if !slices.Contains(before.AllConstraints(), constraint) || !slices.Equal(before.ConstraintTypes(name), s.fold.ConstraintTypes(name)) {
 			s.isNew[name] = true
-		} else if !c.recomputes(f) {
+		} else if !c.recomputes(f) && !c.Check {
 			continue
 		}
 		hasWork = true
