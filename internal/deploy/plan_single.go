@@ -22,7 +22,7 @@ func NewSinglePlan(ctx context.Context, store Store, next firn.Definition, parse
 		item.Text = nil
 	}
 	p := &Plan{options: o, parsers: parsers, state: s, after: itemsAfter([]*Item{item}, s.items)}
-	c, err := changeFor(ctx, store, item, find(s.items, item))
+	c, err := changeFor(ctx, store, item, find(s.items, item), false)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,9 @@ func (r *review) showNewerVersion() (answer, error) {
 }
 
 func (r *review) ask(v *visit) (answer, error) {
-	if r.Plan, r.PlanProblem = r.Editor.plan(v); r.Plan != nil {
+	if len(r.versions) > 0 && string(r.versions[0].Source) == r.Editor.Source {
+		r.Plan = new(plan) // firn apply would move a lenient definition, but saving does not
+	} else if r.Plan, r.PlanProblem = r.Editor.plan(v); r.Plan != nil {
 		r.Plan.Asks = true
 		for _, w := range r.Plan.Warnings {
 			r.Plan.Notes = slices.DeleteFunc(r.Plan.Notes, func(note string) bool { return note == w.Text })

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -66,7 +65,7 @@ type planGate struct {
 func (g *planGate) check(e *engine.Engine, change *definitionChange, body []byte) error {
 	next := engine.Definition{Class: command.Class(change.class), Name: change.name, Body: body}
 	current, exists := e.Definition(next.Class, next.Name)
-	if bytes.Equal(current.Body, body) {
+	if hasRules(&current, body) {
 		return nil
 	}
 	if err := checkExpected(change, exists, current.Version); err != nil {
@@ -90,6 +89,12 @@ func (g *planGate) check(e *engine.Engine, change *definitionChange, body []byte
 	return errUnplanned
 }
 
+// hasRules reports whether a version has the source and the numbers of a body.
+func hasRules(d *engine.Definition, body []byte) bool {
+	stored, next := bodyOf(d), bodyOf(&engine.Definition{Body: body})
+	return stored.Source == next.Source && stored.Numbers == next.Numbers
+}
+
 // checkExpected refuses before a plan what apply would refuse after it.
 func checkExpected(c *definitionChange, exists bool, version uint64) error {
 	switch want, exact := c.expect.Exact(); {
@@ -111,7 +116,7 @@ func (g *planGate) madeBefore(ctx context.Context, e *engine.Engine, item *comma
 	}
 	versions, _ := e.DefinitionVersions(item.Class, string(item.Name)) // in doubt, apply recognises the retry
 	return slices.DeleteFunc(versions, func(d engine.Definition) bool {
-		if !bytes.Equal(d.Body, item.Body) {
+		if !hasRules(&d, item.Body) {
 			return true
 		}
 		stored, err := e.RecordAt(ctx, d.Position)

@@ -272,7 +272,7 @@ func TestRetryAfterNewSchema(t *testing.T) {
 		return d.send("POST /v1/append", fmt.Sprintf(`{"events":[{"stream":%q,"type":"T","id":%q,"data":%s}]}`, stream, someID, data))
 	}
 	send("a-1", "{}").wants(t, 200)
-	d.send("PUT /v1/definitions/schemas/T.1", source(`{"type":"T","version":1,"schema":{"required":["z"]}}`)).wants(t, 200)
+	d.send("PUT /v1/definitions/schemas/T.1", accepting(`{"type":"T","version":1,"schema":{"required":["z"]}}`, "schema:schema/T.1")).wants(t, 200)
 	send("a-1", "{}").wants(t, 200, `"repeated":true`)
 	send("a-1", `{"y":1}`).wants(t, 409, "id-reused")
 	send("a-2", "{}").wants(t, 400, "is refused")

@@ -20,6 +20,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/web"
 )
@@ -161,6 +162,7 @@ func TestAChangeIsPlannedAgainIfAnotherOvertakesIt(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
 	d.send("POST /v1/append", payment).wants(t, 200)
+	ctx := guardOf(d.node).WithCaller(t.Context(), security.Presented{})
 	errHarmful, plans := errors.New("harmful"), 0
 	planning := service.Planning{
 		Begin: func(context.Context) (deploy.Options, func(), error) { return deploy.Options{}, func() {}, nil },
@@ -174,7 +176,7 @@ func TestAChangeIsPlannedAgainIfAnotherOvertakesIt(t *testing.T) {
 	}
 	define := func(class firn.DefinitionClass, text string) error {
 		next := firn.Definition{Class: class, Name: "pay", Source: []byte(text)}
-		_, err := guardOf(d.node).DefinePlanned(t.Context(), firn.NewID(), next, firn.Any, firn.DefineOptions{}, planning)
+		_, err := guardOf(d.node).DefinePlanned(ctx, firn.NewID(), next, firn.Any, firn.DefineOptions{}, planning)
 		return err
 	}
 	err := define(firn.UpcasterDefinition, "{upcaster: pay, category: pay, steps: [{type: Paid, from: 1, to: 2, jq: .cents = 0}]}")

@@ -25,7 +25,7 @@ func TestPinnedPages(t *testing.T) {
 		{"POST /v1/stream/truncate", `{"stream":"a-1","before":1}`, false},
 		{"POST /v1/stream/truncate", `{"stream":"a-1","before":2}`, true},
 		{"POST /v1/stream/tombstone", `{"stream":"a-1"}`, true},
-		{"PUT /v1/definitions/upcasters/shape", source(upcasterSource), true},
+		{"PUT /v1/definitions/upcasters/shape", accepting(upcasterSource, "events:category/a"), true},
 	} {
 		d := newDoor(t, web.Options{})
 		decoded[any](t, d.send("POST /v1/append", `{"events":[`+event+`,`+event+`,`+event+`]}`))
