@@ -54,6 +54,7 @@ type scenarioStep struct {
 	AcceptFindings bool `json:"accept_findings"`
 
 	Kind, Name, Source, SQL string
+	Accept                  []string // Define has no plan
 	Args                    []any
 	WaitFor                 string `json:"wait_for"`
 

@@ -50,7 +50,9 @@ def test_a_superseded_source_changes_nothing(db: Firn) -> None:
 
 def test_a_new_source_stops_until_it_is_accepted(db: Firn) -> None:
     db.append(NewEvent("pay-1", "Paid", {"cents": 5}))
-    view = "{view: pay, category: pay, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
+    view = (
+        "{view: pay, category: pay, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
+    )
     with ThreadPoolExecutor() as instances:
         assert set(instances.map(lambda _: db.declare_view("pay", view % 1), range(4))) == {1}
     with pytest.raises(InvalidError) as refusal:

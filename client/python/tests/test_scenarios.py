@@ -192,8 +192,8 @@ class Player:
     def do_sql(self, sql: str, wait_for: str | None = None, **options: Any) -> Any:
         return self.db.sql(sql, wait_for=wait_for and self.kept[wait_for]["position"], **options)
 
-    def do_declare(self, kind: str, name: str, source: str) -> Any:
-        return {"version": getattr(self.db, f"declare_{kind}")(name, source)}
+    def do_declare(self, kind: str, name: str, source: str, **options: Any) -> Any:
+        return {"version": getattr(self.db, f"declare_{kind}")(name, source, **options)}
 
     def do_group(self, name: str, category: str, **settings: Any) -> None:
         durations = {key: parse_duration(text) for key, text in settings.items() if isinstance(text, str)}

@@ -174,7 +174,7 @@ export async function declareGroup(
     });
   const { definitions, managed } = await historyOf(transport, path, options);
   if (managed) {
-    const had = definitions.flatMap((version) => version.group ?? []); // a node of 0.6 shows none
+    const had = definitions.flatMap(({ group }) => (group ? [group] : [])); // 0.6 shows none
     if (had.length > 0 && !had.some(fits)) throw managedError("group", name);
     return;
   }

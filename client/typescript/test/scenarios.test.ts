@@ -97,9 +97,9 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   schedule: async (firn, step) => asInApi(await firn.schedule(step.key)),
   sql: (firn, step) =>
     firn.sql(step.sql, step.args, { ...options(step), waitFor: kept[step.wait_for] }),
-  declare(firn, { kind, name, source }) {
-    if (kind === "view") return firn.declareView(name, source, { wait: true });
-    return kind === "fold" ? firn.declareFold(name, source) : firn.declareUpcaster(name, source);
+  declare(firn, { kind, name, source, accept }) {
+    if (kind === "view") return firn.declareView(name, source, { accept, wait: true });
+    return kind === "fold" ? firn.declareFold(name, source, { accept }) : firn.declareUpcaster(name, source, { accept });
   },
   group: (
     firn,

@@ -130,11 +130,12 @@ final class StoreSteps {
   static Object declare(Firn firn, Arguments in) {
     String name = in.text("name");
     String source = in.text("source");
+    String[] accept = in.has("accept") ? in.texts("accept") : new String[0];
     long version =
         switch (in.text("kind")) {
-          case "view" -> firn.definitions().declareView(name, source);
-          case "fold" -> firn.definitions().declareFold(name, source);
-          case "upcaster" -> firn.definitions().declareUpcaster(name, source);
+          case "view" -> firn.definitions().declareView(name, source, accept);
+          case "fold" -> firn.definitions().declareFold(name, source, accept);
+          case "upcaster" -> firn.definitions().declareUpcaster(name, source, accept);
           default -> throw in.unknown("kind");
         };
     return Map.of("version", version);
