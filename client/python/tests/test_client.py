@@ -116,7 +116,7 @@ def test_declarations_change_only_what_differs(db: Firn) -> None:
     assert db.head() > head
     with pytest.raises(firn.AlreadyExistsError, match="follows"):
         db.declare_group("..", category="other")
-    assert [db.declare_fold("f", {"fold": "f", "category": c, "on": {"A": "."}}) for c in "xy"] == [1, 2]
+    assert [db.declare_fold("f", {"fold": "f", "category": "x", "on": {t: "."}}) for t in "AB"] == [1, 2]
 
 
 def test_schedules_and_limits(db: Firn) -> None:

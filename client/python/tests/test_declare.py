@@ -17,7 +17,9 @@ NEW = "{view: pay, category: pay, columns: {amount: integer, note: text}}"
 
 def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
     file = tmp_path / "all.yaml"
-    file.write_text(f"{NEW}\n---\n{{group: mail, category: pay, query: [{{types: [Paid, Refunded]}}]}}\n")
+    file.write_text(
+        f"{NEW}\n---\n{{group: mail, category: pay, query: {{items: [{{types: [Paid, Refunded]}}]}}}}\n"
+    )
     with temporary_firn(tmp_path) as url, Firn(url) as db:
 
         def restart() -> int:
@@ -49,17 +51,15 @@ def test_a_superseded_source_changes_nothing(db: Firn) -> None:
 
 
 def test_a_new_source_stops_until_it_is_accepted(db: Firn) -> None:
-    db.append(NewEvent("pay-1", "Paid", {"cents": 5}))
-    view = (
-        "{view: pay, category: pay, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
-    )
+    db.append(NewEvent("till-1", "Paid", {"cents": 5}))
+    view = "{view: till, category: till, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
     with ThreadPoolExecutor() as instances:
-        assert set(instances.map(lambda _: db.declare_view("pay", view % 1), range(4))) == {1}
+        assert set(instances.map(lambda _: db.declare_view("till", view % 1), range(4))) == {1}
     with pytest.raises(InvalidError) as refusal:
-        db.declare_view("pay", view % 2, accept="rows:view/other")
-    assert [finding["name"] for finding in refusal.value.unaccepted] == ["rows:view/pay"]
+        db.declare_view("till", view % 2, accept="rows:view/other")
+    assert [finding["name"] for finding in refusal.value.unaccepted] == ["rows:view/till"]
     with pytest.raises(InvalidError, match="names must match"):
-        db.declare_view("other", view % 2, accept="rows:view/pay")
-    assert db.declare_view("pay", view % 2, accept=["rows:view/pay"]) == 2
-    assert db.declare_view("pay", view % 1) == 2
-    assert db.sql("SELECT cents FROM pay") == [{"cents": 10}]
+        db.declare_view("other", view % 2, accept="rows:view/till")
+    assert db.declare_view("till", view % 2, accept=["rows:view/till"]) == 2
+    assert db.declare_view("till", view % 1) == 2
+    assert db.sql("SELECT cents FROM till") == [{"cents": 10}]

@@ -103,7 +103,9 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
     events = [NewEvent("bad-1", "A", {"n": "x"}), NewEvent("bad-2", "A", {"n": "1"})]
     db.decide("bad-1", COUNT, lambda _: events, command_id="bad")
     step = {"type": "A", "from": 1, "to": 2, "jq": "{n: (.n|tonumber)}"}
-    db.declare_upcaster("bad", {"upcaster": "bad", "category": "bad", "steps": [step]})
+    db.declare_upcaster(
+        "bad", {"upcaster": "bad", "category": "bad", "steps": [step]}, accept="events:category/bad"
+    )
     assert db.decide("bad-1", COUNT, lambda _: events, command_id="bad").repeated
 
     with pytest.raises(firn.ProgramError):

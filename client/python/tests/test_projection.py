@@ -596,7 +596,8 @@ def test_an_event_that_no_handler_can_take_is_not_skipped(
 ) -> None:
     db.append(NewEvent(f"{name}-a", "Counted", {"n": "x"}))
     steps = [{"type": "Counted", "from": 1, "to": 2} | step]
-    db.declare_upcaster(name, {"upcaster": name, "category": name, "steps": steps})
+    upcaster = {"upcaster": name, "category": name, "steps": steps}
+    db.declare_upcaster(name, upcaster, accept=f"events:category/{name}")
     with pytest.raises(HandlerError, match=cause):
         bench.db.project(counting(bench, name, attempts=1), bench.database)
 

@@ -186,7 +186,8 @@ def test_another_version_or_type_is_an_error(db: Firn, name: str) -> None:
 
 def test_an_event_with_a_fault_never_becomes_an_instance(db: Firn, name: str) -> None:
     db.append(NewEvent(f"{name}-1", "Issued", {"euros": 1}))
-    db.declare_upcaster(name, {"upcaster": name, "category": name, "steps": [TO_CENTS | {"jq": "error"}]})
+    failing = {"upcaster": name, "category": name, "steps": [TO_CENTS | {"jq": "error"}]}
+    db.declare_upcaster(name, failing, accept=f"events:category/{name}")
     for call in (db.read, db.follow):
         with pytest.raises(firn.ProgramError, match=f"Issued at revision 0 of '{name}-1'.*not be upcast"):
             next(call(f"{name}-1", events=IssuedV1 | UnknownType))

@@ -523,7 +523,8 @@ test("an event that no handler can take is not skipped", async (t) => {
     const { add, category, counting, firn } = await prepare(t);
     await add("a");
     const steps = [{ type: "Counted", from: 1, to: 2, ...step }];
-    await firn.declareUpcaster(category, { upcaster: category, category, steps });
+    const accept = [`events:category/${category}`];
+    await firn.declareUpcaster(category, { upcaster: category, category, steps }, { accept });
     await assert.rejects(counting({ attempts: 1 }).run(), cause);
   }
 });

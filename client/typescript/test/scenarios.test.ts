@@ -99,7 +99,9 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     firn.sql(step.sql, step.args, { ...options(step), waitFor: kept[step.wait_for] }),
   declare(firn, { kind, name, source, accept }) {
     if (kind === "view") return firn.declareView(name, source, { accept, wait: true });
-    return kind === "fold" ? firn.declareFold(name, source, { accept }) : firn.declareUpcaster(name, source, { accept });
+    return kind === "fold"
+      ? firn.declareFold(name, source, { accept })
+      : firn.declareUpcaster(name, source, { accept });
   },
   group: (
     firn,
