@@ -284,7 +284,11 @@ test("an erased event is read if its replacements fit", async () => {
   await firn.declareUpcaster("person", replace({ "/name": "", "/phone": null }));
   await firn.erase({ subject: "person:1" });
   assert.deepEqual(await dataOf(firn, "person-1"), [{ name: "", phone: null }]);
-  await firn.declareUpcaster("person", replace({ "/name": null }));
+  const accept = [
+    "personal:subject/person:no-personal-rule-covers-/phone-Named-category-person-any-longer",
+    "personal:subject/person:erasure-leave-/phone-stored-event",
+  ];
+  await firn.declareUpcaster("person", replace({ "/name": null }), { accept });
   await firn.erase({ subject: "person:2" });
   await assert.rejects(dataOf(firn, "person-2"), { field: "/name", message: /is erased/ });
 });

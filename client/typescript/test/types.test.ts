@@ -368,7 +368,7 @@ test("conflicts", async () => {
       .catch((error) => error),
   ];
   assert.ok(errors.every((error) => error instanceof ConflictError));
-  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids" | "erasure">>(errors, {
+  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids" | "erasure" | "unaccepted">>(errors, {
     kind: "string",
     retry: "string",
     final: "boolean",

@@ -87,7 +87,10 @@ abstract class StoreTestBase {
 
   void declareUpcaster(String rules) {
     firn.definitions()
-        .declareUpcaster(name, "{upcaster: %s, category: %s, %s}".formatted(name, name, rules));
+        .declareUpcaster(
+            name,
+            "{upcaster: %s, category: %s, %s}".formatted(name, name, rules),
+            "events:category/" + name); // some tests make an upcast fail
   }
 
   void keepOneEventPerStream() {

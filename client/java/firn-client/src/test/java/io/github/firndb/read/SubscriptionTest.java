@@ -105,7 +105,8 @@ class SubscriptionTest {
             upcaster: purse
             category: purse
             steps: [{type: Paid, from: 1, to: 2, jq: '.amount |= tonumber'}]
-            """);
+            """,
+            "events:category/purse");
     Follow<Payload> purse = firn.follow(Selection.category("purse"));
     try (Subscription<Payload> lenient = purse.open();
         Subscription<Payload> strict = purse.strict().open()) {
