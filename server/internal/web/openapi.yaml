@@ -1932,6 +1932,7 @@ components:
         source: {type: string, description: The text as it was given. Empty if this version deleted the definition}
         numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic that the rules of a fold, view or upcaster use. It is not set if the version deletes them'}
         applied: {type: boolean, description: 'A deployment, such as `firn apply`, created this version'}
+        lenient: {type: boolean, description: 'The fold, view or upcaster was stored before cluster version 8. Its rules compute with missing values, until `firn apply` moves it'}
         affected: {$ref: "#/components/schemas/Affected"}
     DefinitionList:
       type: object
