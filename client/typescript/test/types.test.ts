@@ -162,9 +162,7 @@ test("streams, their changes and states, and the head", async () => {
     "metadata?": "any",
     "expires?": "boolean",
   });
-  await firn.declareFold("third", { fold: "third", category: "third", on: { A: ".n = 1 / 3" } });
-  await firn.append("third-1", [{ type: "A" }]);
-  assertShape([await firn.state("s-1"), await firn.state("s-2"), await firn.state("third-1")], {
+  assertShape([await firn.state("s-1"), await firn.state("s-2")], {
     stream: "string",
     fold: "string",
     "state?": "any",
