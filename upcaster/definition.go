@@ -59,26 +59,6 @@ func (d *Definition) Programs() (all []*jq.Program) {
 	return all
 }
 
-// StepPath is a path at which a step reads the data that it is given.
-type StepPath struct {
-	Type      string
-	From      uint32
-	Operation string // rename, move, drop or convert
-	Path, To  string // To is "" unless the value gets another path
-}
-
-// StepPaths returns the paths of all steps, except those that an earlier operation of the step fills.
-func (d *Definition) StepPaths() (all []StepPath) {
-	for _, s := range d.steps {
-		for i := range s.operations {
-			if o := &s.operations[i]; s.readsInput(i) {
-				all = append(all, StepPath{s.typ, s.from, o.kind.String(), o.path.String(), o.to.String()})
-			}
-		}
-	}
-	return all
-}
-
 // readsInput reports whether an operation names a path in the data that the step is given.
 func (s *step) readsInput(i int) bool {
 	o := &s.operations[i]

@@ -12,7 +12,7 @@ type Step struct {
 	Type, NewType string // they are the same unless the step renames the type
 	From, To      uint32
 
-	Reads    [][]string  // the paths of [Definition.StepPaths]
+	Reads    [][]string  // by rename, move, drop and convert, unless the step has filled them
 	Removes  [][]string  // by rename, move and drop
 	Converts [][]string  // also those that the step has filled
 	Writes   [][]string  // by rename, move and default, unless drop names them

@@ -114,6 +114,7 @@ func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterRepor
 		err = s.print.W.Flush()
 	}
 	s.printNotes(r.Notes)
+	s.printNotes(r.Remarks)
 	if err == nil && r.Failed > 0 {
 		err = fmt.Errorf("%d of %s cannot be upcast to the current schema", r.Failed, plural(r.Events, "event"))
 	}

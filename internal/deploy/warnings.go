@@ -34,11 +34,15 @@ func (p *Plan) findWarnings(ctx context.Context, store Store) error {
 		if c.Action != Create && c.Action != Update {
 			continue
 		}
+		var known []string
 		notes, err := c.notes(ctx, names)
+		if err == nil && notes != nil && c.before != nil {
+			known, err = c.before.notes(ctx, names)
+		}
 		if err != nil {
 			return err
 		}
-		p.Warnings = append(p.Warnings, notes...)
+		p.AddNotes(c.Item.String(), notes, known)
 	}
 	for _, item := range p.Unlisted {
 		p.noteForgotten(item)
@@ -52,7 +56,7 @@ func (s *Set) ExampleNotes(ctx context.Context, histories [][]dryrun.Example) ([
 	for i := 0; i < len(s.Items) && err == nil; i++ {
 		var notes []string
 		notes, err = s.Items[i].notes(ctx, names)
-		all = append(all, notes...)
+		all = append(all, dryrun.About(s.Items[i].String(), notes)...)
 	}
 	return all, err
 }
@@ -90,13 +94,12 @@ func (i *Item) notes(ctx context.Context, names *dryrun.Names) ([]string, error)
 		}
 		filter.Prefixes = slices.Compact(slices.Sorted(slices.Values(filter.Prefixes)))
 	}
-	notes, err := names.Unmatched(ctx, filter)
-	return dryrun.About(i.String(), notes), err
+	return names.Unmatched(ctx, filter)
 }
 
 // noteForgotten is for an item that no file names. Unlike the others, an upcaster that stays after its
-// commit is reverted changes what everything else reads. That is a likely mistake unless the files are
-// all about other categories.
+// commit is reverted changes what everything else reads. It is only a remark, because other files may
+// define the upcaster, and the plan compares what the change does to folds and views anyway.
 func (p *Plan) noteForgotten(i *Item) {
 	if p.options.Excerpt || i.Kind != Upcaster || !i.stored.Applied {
 		return
@@ -105,27 +108,6 @@ func (p *Plan) noteForgotten(i *Item) {
 	if err == nil && u.Steps() == 0 {
 		return
 	}
-	note := fmt.Sprintf("%s: firn apply created it and no file defines it, but its steps still change the events for all readers; "+
-		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name)
-	if err != nil || slices.ContainsFunc(p.after, func(other *Item) bool { return other.document != nil && p.mayRead(other, u.Category) }) {
-		p.Warnings = append(p.Warnings, note)
-	} else {
-		p.Notes = append(p.Notes, note)
-	}
-}
-
-// mayRead reports whether an item may depend on the events of a category; "" is any.
-func (p *Plan) mayRead(i *Item, category string) bool {
-	if !i.Kind.isDeployed() {
-		return false
-	}
-	d := &Document{text: i.Text}
-	if category == "" || d.parse() != nil {
-		return true
-	}
-	if own := d.Get("category"); own != nil {
-		return own.Value == category || slices.ContainsFunc(own.Content, func(n *strictyaml.Node) bool { return n.Value == category })
-	}
-	fold := find(p.after, &Item{Kind: Fold, Name: d.textOf(string(Fold))})
-	return i.Kind != View || fold == nil || p.mayRead(fold, category)
+	p.Notes = append(p.Notes, fmt.Sprintf("%s: firn apply created it and no file defines it, but its steps still change the events for all readers; "+
+		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name))
 }

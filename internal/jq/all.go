@@ -10,9 +10,6 @@ import (
 // All runs the program on null, and returns all its results. Together they have the limits of one
 // result, and more than most of them are an error. Errors are as for [Program.Run].
 func (p *Program) All(ctx context.Context, most int, values ...any) ([]any, error) {
-	if p.tracer != nil {
-		p.trace(ctx, nil, values)
-	}
 	results, _, err := p.onMachine(ctx, func(m *machine) (any, error) {
 		m.enter(ctx, values)
 		defer m.leave()

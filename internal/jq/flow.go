@@ -9,10 +9,14 @@ import (
 // flow runs an expression without data. Instead of a value, each step gets the parts of the state
 // that the value may contain. Selecting, copying and building only move them. Anything else reads
 // them, and its result then contains none, because it cannot tell more than was read.
+//
+// It answers two questions. [FieldsRead] must miss no part that may be read. [Program.Mentions] follows
+// variables and strings too, and takes only the fields of which it is sure.
 type flow struct {
-	reads Reads
-	work  int // see exhausted
-	calls int // that have not returned
+	reads    Reads
+	mentions *mentions // nil unless they are asked for
+	work     int       // see exhausted
+	calls    []*scope  // that have not returned
 
 	probes int          // how many there have been; see locate
 	lost   map[int]bool // the probes that a function without a model has got
@@ -21,7 +25,8 @@ type flow struct {
 // part says that what a value has in one place may be what the state has in another.
 type part struct {
 	in, from spot
-	probe    int // 0: from is in the state; else in the input of an assignment
+	root     string // "": from is in the input; else a variable, textRoot or computedRoot
+	probe    int    // 0: from is in the state; else in the input of an assignment
 }
 
 // parts stand for a value. They are not changed once they are returned.
@@ -119,18 +124,24 @@ func (f *flow) query(q *gojq.Query, in parts, s *scope) parts {
 	case len(q.Patterns) > 0:
 		return f.query(q.Right, in, f.bind(q.Patterns, f.query(q.Left, in, s), s))
 	case q.Op == gojq.OpPipe:
-		return f.query(q.Right, f.query(q.Left, in, s), s)
+		return f.guarded(selectCondition(q.Left), true, q.Right, f.query(q.Left, in, s), s)
 	case q.Op == gojq.OpModify:
-		return f.update(q.Left, in, s, func(old parts) parts { return f.query(q.Right, old, s) })
+		return f.update(q.Left, in, s, func(old parts) parts {
+			f.mentions.read(old)
+			return f.query(q.Right, old, s)
+		})
+	case q.Op == gojq.OpAssign:
+		return f.update(q.Left, in, s, func(parts) parts { return f.query(q.Right, in, s) })
+	case q.Op == gojq.OpAnd || q.Op == gojq.OpOr:
+		return f.operate(q.Op, f.query(q.Left, in, s), f.guarded(q.Left, q.Op == gojq.OpAnd, q.Right, in, s), false)
 	}
-	right := f.query(q.Right, in, s)
 	if op, ok := updateOperators[q.Op]; ok {
-		return f.update(q.Left, in, s, func(old parts) parts { return f.operate(op, old, right, false) })
+		return f.update(q.Left, in, s, func(old parts) parts {
+			f.mentions.read(old)
+			return f.operate(op, old, f.query(q.Right, in, s), false)
+		})
 	}
-	if q.Op == gojq.OpAssign {
-		return f.update(q.Left, in, s, func(parts) parts { return right })
-	}
-	return f.operate(q.Op, f.query(q.Left, in, s), right, isBare(q.Left, gojq.TermTypeNull) || isBare(q.Right, gojq.TermTypeNull))
+	return f.operate(q.Op, f.query(q.Left, in, s), f.query(q.Right, in, s), isBare(q.Left, gojq.TermTypeNull) || isBare(q.Right, gojq.TermTypeNull))
 }
 
 var updateOperators = map[gojq.Operator]gojq.Operator{
@@ -143,13 +154,20 @@ func (f *flow) operate(op gojq.Operator, left, right parts, withNull bool) parts
 	switch {
 	case op == gojq.OpAlt:
 		f.read(left, itsType)
+		f.mentions.alternatives(left, right)
 		return both
+	case f.mentions != nil && (op == gojq.OpAdd || op == gojq.OpMul): // a sum has fields and texts that neither operand has
+		return f.mentions.computed()
 	case op == gojq.OpComma || op == gojq.OpAdd || op == gojq.OpMul: // they join and merge
 		return both
 	case op == gojq.OpAnd || op == gojq.OpOr || withNull:
 		f.read(both, itsType)
+		f.mentions.optional(both)
 	default:
 		f.read(both, itsAll)
+	}
+	if op == gojq.OpEq || op == gojq.OpNe {
+		f.mentions.compare(left, right)
 	}
 	return nil
 }
@@ -172,11 +190,13 @@ func (f *flow) locate(target *gojq.Query, in parts, s *scope) (places []spot, se
 // update assigns to the places that target selects. The result keeps the old parts too.
 func (f *flow) update(target *gojq.Query, in parts, s *scope, value func(old parts) parts) parts {
 	places, old, lost := f.locate(target, in, s)
-	assigned := value(old)
+	assigned, results := f.union(value(old), f.mentions.computed()), []parts{in}
+	if lost || places == nil {
+		results = append(results, f.mentions.computed())
+	}
 	if lost {
 		f.readAll(assigned)
 	}
-	results := []parts{in}
 	for _, p := range places {
 		results = append(results, f.under(assigned, p.path()...))
 	}

@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"slices"
 	"strings"
 	"sync"
 
@@ -77,13 +78,15 @@ def range(n): n | tojson; def range(a; b): range(a, b); def range(a; b; c): rang
 def pow(a; b): range(a, b); def fmin(a; b): range(a, b); def fmax(a; b): range(a, b);
 .`
 
-var models = sync.OnceValue(func() (s *scope) {
-	q, err := gojq.Parse(modelsText)
+var models = sync.OnceValue(func() (s *scope) { return s.withModels(modelsText) })
+
+func (s *scope) withModels(text string) *scope {
+	q, err := gojq.Parse(text)
 	if err != nil {
 		panic("jq: the models of the built-in functions do not parse: " + err.Error())
 	}
 	return s.withFunctions(q.FuncDefs)
-})
+}
 
 // detailRead lists the functions without arguments that read less than all of their input.
 var detailRead = map[string]detail{"type": itsType, "keys": itsKeys, "length": itsSize}
@@ -95,7 +98,9 @@ func (f *flow) call(call *gojq.Func, in parts, s *scope) parts {
 		return f.builtIn(call, in, s)
 	case defined.body == nil:
 		return defined.value
-	case f.calls == flowCallsMax: // it is recursive
+	case f.mentions != nil && slices.Contains(f.calls, defined) && mentionModels().find(call) != defined:
+		return f.mentions.computed() // how deep a recursion goes depends on the data
+	case len(f.calls) == flowCallsMax: // it is recursive
 		f.work = flowWorkMax + 1
 		return nil
 	}
@@ -107,8 +112,8 @@ func (f *flow) call(call *gojq.Func, in parts, s *scope) parts {
 			inner = &scope{outer: inner, name: parameter, value: f.query(call.Args[i], in, s)}
 		}
 	}
-	f.calls++
-	defer func() { f.calls-- }()
+	f.calls = append(f.calls, defined)
+	defer func() { f.calls = f.calls[:len(f.calls)-1] }()
 	return f.query(defined.body, in, inner)
 }
 
@@ -119,8 +124,12 @@ func (f *flow) builtIn(call *gojq.Func, in parts, s *scope) parts {
 	case detailRead[name] != 0:
 		f.read(in, detailRead[name])
 		return nil
+	case f.mentions != nil:
+		f.mentionArguments(call, in, s)
+		return nil
 	case name == "has":
-		f.read(f.at(in, f.key(call.Args[0], in, s)), itsType)
+		key, _ := f.key(call.Args[0], in, s)
+		f.read(f.at(in, key), itsType)
 		return nil
 	case name == "pick":
 		return f.pick(call.Args[0], in, s)
@@ -164,7 +173,8 @@ func (f *flow) writtenPath(q *gojq.Query, in parts, s *scope) (path []string, ok
 		if !isOneStep(step) {
 			return nil, false
 		}
-		path = append([]string{f.key(step, in, s)}, path...)
+		key, _ := f.key(step, in, s)
+		path = append([]string{key}, path...)
 	}
 	return path, true
 }

@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/itchyny/gojq"
@@ -14,6 +15,12 @@ func (f *flow) term(t *gojq.Term, in parts, s *scope) parts {
 		} else if suffix.Index != nil {
 			v = f.index(v, suffix.Index, in, s)
 		}
+	}
+	if t.Type == gojq.TermTypeIndex || len(t.SuffixList) > 0 {
+		f.mentions.read(v)
+	}
+	if slices.ContainsFunc(t.SuffixList, func(suffix *gojq.Suffix) bool { return suffix.Optional }) {
+		f.mentions.optional(v)
 	}
 	return v
 }
@@ -40,6 +47,7 @@ func (f *flow) termWithoutSuffixes(t *gojq.Term, in parts, s *scope) parts {
 			f.read(in, itsAll)
 		} else {
 			f.stringKey(t.Str, in, s)
+			return f.mentions.literal(t.Str)
 		}
 	case gojq.TermTypeIf:
 		return f.conditional(t.If, in, s)
@@ -82,18 +90,24 @@ func (f *flow) index(v parts, x *gojq.Index, in parts, s *scope) parts {
 		return f.at(v, f.stringKey(x.Str, in, s))
 	case x.IsSlice:
 		f.read(f.union(f.query(x.Start, in, s), f.query(x.End, in, s)), itsAll)
+		if f.mentions != nil { // a slice of a text is another text
+			return nil
+		}
 		return v
 	}
-	return f.at(v, f.key(x.Start, in, s))
+	key, computed := f.key(x.Start, in, s)
+	f.mentions.lookUp(v, computed)
+	return f.at(v, key)
 }
 
-// key returns the name that a query spells out, or anyKey.
-func (f *flow) key(q *gojq.Query, in parts, s *scope) string {
+// key returns the name that a query spells out, or else anyKey and the query's value.
+func (f *flow) key(q *gojq.Query, in parts, s *scope) (name string, computed parts) {
 	if t := q.Term; t != nil && t.Type == gojq.TermTypeString && len(t.SuffixList) == 0 && len(q.FuncDefs) == 0 {
-		return f.stringKey(t.Str, in, s)
+		return f.stringKey(t.Str, in, s), nil
 	}
-	f.read(f.query(q, in, s), itsAll)
-	return anyKey
+	computed = f.query(q, in, s)
+	f.read(computed, itsAll)
+	return anyKey, computed
 }
 
 func (f *flow) stringKey(text *gojq.String, in parts, s *scope) string {
@@ -119,26 +133,31 @@ func (f *flow) object(o *gojq.Object, in parts, s *scope) (built parts) {
 		case field.KeyString != nil:
 			key = f.stringKey(field.KeyString, in, s)
 		case field.KeyQuery != nil:
-			key = f.key(field.KeyQuery, in, s)
+			key, _ = f.key(field.KeyQuery, in, s)
 		}
 		if field.Val == nil && !isVariable {
 			value = f.at(in, key)
+			f.mentions.read(value)
+		}
+		if len(value) == 0 {
+			value = f.mentions.computed()
 		}
 		built = f.union(built, f.under(value, key))
 	}
 	return built
 }
 
-func (f *flow) conditional(c *gojq.If, in parts, s *scope) parts {
-	results := in
-	if c.Else != nil {
-		results = f.query(c.Else, in, s)
-	}
+func (f *flow) conditional(c *gojq.If, in parts, s *scope) (results parts) {
 	for _, branch := range append([]*gojq.IfElif{{Cond: c.Cond, Then: c.Then}}, c.Elif...) {
-		f.read(f.query(branch.Cond, in, s), itsType)
-		results = f.union(results, f.query(branch.Then, in, s))
+		condition := f.query(branch.Cond, in, s)
+		f.read(condition, itsType)
+		f.mentions.optional(condition)
+		results = f.union(results, f.guarded(branch.Cond, true, branch.Then, in, s))
 	}
-	return results
+	if c.Else == nil {
+		return f.union(results, in)
+	}
+	return f.union(results, f.guarded(c.Cond, false, c.Else, in, s))
 }
 
 // bind gives the variables of some alternative patterns their parts of a value.
@@ -162,8 +181,9 @@ func (f *flow) destructure(p *gojq.Pattern, v parts, s *scope, bound map[string]
 		if field.KeyString != nil {
 			key = f.stringKey(field.KeyString, v, s.withVariables(bound))
 		} else if field.KeyQuery != nil {
-			key = f.key(field.KeyQuery, v, s.withVariables(bound))
+			key, _ = f.key(field.KeyQuery, v, s.withVariables(bound))
 		}
+		f.mentions.read(f.at(v, key))
 		if isVariable {
 			bound[field.Key] = f.union(bound[field.Key], f.at(v, key))
 		}

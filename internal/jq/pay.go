@@ -28,7 +28,6 @@ func (m *machine) functions() []gojq.CompilerOption {
 			return v
 		})
 	}
-	add("__operand", 1, 1, m.visitSite)
 	pays("__shallow", 0, func(v any, _ []any) error { return m.budget.shallow(v) })
 	pays("__deep", 0, func(v any, _ []any) error { return m.budget.deep(v) })
 	pays("__each", 0, func(v any, _ []any) error { return m.budget.each(v) })

@@ -24,7 +24,6 @@ type Program struct {
 	compiled
 	columns Columns
 	lenient bool
-	tracer  *tracer // nil unless it is traced
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 
@@ -214,9 +213,6 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 }
 
 func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
-	if p.tracer != nil {
-		p.trace(ctx, input, values)
-	}
 	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
 	return result, err
 }

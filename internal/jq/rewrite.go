@@ -69,6 +69,10 @@ var prelude = func() []definition {
 	return all
 }()
 
+func callOf(name string, args ...*gojq.Query) *gojq.Query {
+	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: &gojq.Func{Name: name, Args: args}}}
+}
+
 func signature(name string, args int) string { return name + "/" + strconv.Itoa(args) }
 
 // program rewrites a whole expression and puts before it what it uses of the

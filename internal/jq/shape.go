@@ -14,6 +14,7 @@ type Shape struct {
 	Texts  []string
 
 	Open    bool // it may be anything, at any depth
+	NotNull bool // a value other than null was added
 	AnyText bool // there may be other texts here
 
 	// Copies has the parts of $event and $item that the value may be, or be merged with.
@@ -62,6 +63,7 @@ func (s *Shape) addValue(v any, depth int) {
 		s.Open = true
 		return
 	}
+	s.NotNull = s.NotNull || v != nil
 	switch v := v.(type) {
 	case string:
 		if len(s.Texts) < shapeTextsMax && len(v) <= shapeTextBytesMax {
@@ -212,6 +214,14 @@ func (s *Shape) addObject(o *gojq.Object) {
 			s.field(name).addQuery(kv.Val, false)
 		}
 	}
+}
+
+// keyName returns the name of a key that is not computed.
+func keyName(plain string, quoted *gojq.String) (string, bool) {
+	if quoted != nil {
+		return quoted.Str, quoted.Queries == nil
+	}
+	return plain, plain != ""
 }
 
 func (s *Shape) addBranches(e *gojq.If, isOwn bool) {

@@ -76,9 +76,6 @@ func (s *State) Run(ctx context.Context, p *Program, values ...any) error {
 	if s.isSplit {
 		input = s
 	}
-	if p.tracer != nil {
-		p.trace(ctx, input, values)
-	}
 	if len(s.approximations) > 0 {
 		p = p.forApproximations()
 	}

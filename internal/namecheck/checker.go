@@ -35,9 +35,11 @@ type Expression struct {
 
 	forSchemas []jq.Mention // if it is not nil, these are compared with schemas in place of those of Program
 	isField    bool         // it is a column, or a declared field of a state
+	isWritten  bool         // it is a path that a step fills, so no event needs to have it
 	undeclared []string     // then the fields of the state that are none of these
 	stored     *typeVersion // that it gets; nil: it gets upcast events
 	ruleType   string       // of a rule for one type
+	beside     []string     // fields that its step or rule names too, and so are not meant by its own
 	verb       string       // what it does with a field, in a note; "": it reads it
 }
 
@@ -47,17 +49,18 @@ type Slip struct {
 	Word       string // as it is shown: "Debit", or .limt
 	Disables   bool   // it is impossible, and the expression cannot do what it is for
 	OfSchema   bool   // a schema lacks it
-	Unset      string // the column or declared field of a state that no rule sets
+	Unset      bool   // it is a column or a declared field of a state, and no rule sets it
 	Text       string
 }
 
 // Checker compares the names in some expressions with those in the events that they get. Its memory
 // does not grow with the number of events. Only one goroutine may use it at a time.
 type Checker struct {
-	expressions []*expression
-	types       map[string]*typeEvents
-	occurs      map[string]bool               // by a name or a text, as JSON has it
-	rules       map[*snapshot.Declared][]rule // a cache
+	expressions  []*expression
+	types        map[string]*typeEvents
+	decodedBytes int
+	occurs       map[string]bool               // by a name or a text, as JSON has it
+	rules        map[*snapshot.Declared][]rule // a cache
 }
 
 type expression struct {
@@ -70,6 +73,7 @@ type typeEvents struct {
 	example  firn.Event // only its types
 	versions map[uint32]bool
 	decoded  int
+	skipped  bool     // some event was not decoded
 	shape    jq.Shape // with the fields data and metadata
 	awaited  [][]byte // the keys of occurs that none of them has had
 }
@@ -78,8 +82,9 @@ type typeEvents struct {
 const (
 	typesMax        = 1000
 	decodedPerType  = 100
-	decodedBytesMax = 64 << 10
-	awaitedMax      = 2000 // for each type
+	eventBytesMax   = 64 << 10 // unless it is the first of its type
+	decodedBytesMax = 4 << 20  // of all types; shapes take some tens of times as much memory
+	awaitedMax      = 2000     // for each type
 )
 
 // Later expressions are not checked once there are that many mentions, or slips.
@@ -123,26 +128,31 @@ func (c *Checker) Watch(e *firn.Event) {
 		}
 		return found
 	})
-	if isSmall := len(e.Data)+len(e.Metadata) <= decodedBytesMax; t.decoded == 0 || isSmall && t.decoded < decodedPerType {
-		t.decoded++
-		data, _ := jq.Decode(e.Data) // what is not JSON has no names
-		metadata, _ := jq.Decode(e.Metadata)
-		t.shape.AddValue(map[string]any{"data": data, "metadata": metadata})
+	size := len(e.Data) + len(e.Metadata)
+	isWanted := t.decoded == 0 || size <= eventBytesMax && t.decoded < decodedPerType && c.decodedBytes < decodedBytesMax/2
+	if !isWanted || c.decodedBytes >= decodedBytesMax {
+		t.skipped = true
+		return
 	}
+	t.decoded, c.decodedBytes = t.decoded+1, c.decodedBytes+size
+	data, _ := jq.Decode(e.Data) // what is not JSON has no names
+	metadata, _ := jq.Decode(e.Metadata)
+	t.shape.AddValue(map[string]any{"data": data, "metadata": metadata})
 }
 
 func (c *Checker) newType(e *firn.Event) *typeEvents {
 	t := &typeEvents{example: firn.Event{Type: e.Type, StoredType: e.StoredType, TypesBetween: e.TypesBetween}, versions: map[uint32]bool{}}
+	t.shape.AddPath([]string{"data"})
 	known := map[string]bool{}
 	await := func(word string) {
-		if !known[word] {
+		if !known[word] && word != `"[]"` {
 			known[word], t.awaited = true, append(t.awaited, []byte(word))
 		}
 	}
 	for _, x := range c.expressions {
 		runs := x.runsOn(t)
 		for _, m := range x.mentions {
-			if len(known) >= awaitedMax || !runs && m.Variable == "$event" { // any event may have put a name into a state
+			if len(known) >= awaitedMax || !runs && (m.Variable == "$event" || x.OnData) { // any event may have put a name into a state
 				continue
 			}
 			for _, name := range m.Path {
@@ -156,7 +166,12 @@ func (c *Checker) newType(e *firn.Event) *typeEvents {
 	return t
 }
 
-func (x *expression) runsOn(t *typeEvents) bool { return x.RunsOn == nil || x.RunsOn(&t.example) }
+func (x *expression) runsOn(t *typeEvents) bool {
+	if x.stored != nil {
+		return t.example.Type == x.stored.Type
+	}
+	return x.RunsOn == nil || x.RunsOn(&t.example)
+}
 
 func asJSON(text string) string { return string(jq.Encode(text)) }
 
@@ -171,11 +186,13 @@ func valueAsJSON(m *jq.Mention) string {
 // vocabulary has names of fields, and texts.
 type vocabulary struct{ names, texts []string }
 
-// allOfEvents returns what a rule may have copied into a state.
-func (c *Checker) allOfEvents() vocabulary {
+// allOfEvents returns what a rule may have copied into a state from the events of some types.
+func (c *Checker) allOfEvents(isCopied func(*firn.Event) bool) vocabulary {
 	var all vocabulary
 	for _, t := range c.types {
-		all.add(t.shape.Fields["data"])
+		if isCopied(&t.example) {
+			all.add(t.shape.Fields["data"])
+		}
 	}
 	slices.Sort(all.names)
 	slices.Sort(all.texts)
@@ -187,7 +204,9 @@ func (v *vocabulary) add(shape *jq.Shape) {
 		v.texts = append(v.texts, shape.Texts...)
 	}
 	for name, field := range shape.Fields {
-		v.names = append(v.names, name)
-		v.add(field)
+		if field.NotNull {
+			v.names = append(v.names, name)
+			v.add(field)
+		}
 	}
 }

@@ -80,7 +80,7 @@ func ColumnsOf(fold *snapshot.Declared, columns []string) (all []*Expression) {
 		}
 		all = append(all, &Expression{
 			Name: "the column " + name, State: state, Fold: fold, At: []string{"columns", name},
-			forSchemas: []jq.Mention{{Path: []string{name}}}, isField: true, undeclared: undeclared,
+			forSchemas: []jq.Mention{{Path: []string{name}}}, isField: true, undeclared: undeclared, beside: columns,
 		})
 	}
 	return all
@@ -132,8 +132,8 @@ func MissedFields(fold *snapshot.Declared) (notes []string) {
 	}
 	constant := slices.DeleteFunc(slices.Collect(maps.Keys(initial.Fields)), func(name string) bool { return set.Fields[name] != nil })
 	for _, name := range slices.Sorted(maps.Keys(set.Fields)) {
-		if near := spelling.Mistyped(name, constant); near != "" && initial.Fields[name] == nil {
-			notes = append(notes, fmt.Sprintf("a rule sets %s, and none sets %s under initial; did you mean %[2]s?", jq.FieldSuffix(name), jq.FieldSuffix(near)))
+		if near := spelling.Mistyped(name, constant); near != "" && initial.Fields[name] == nil && !spelling.DifferInNumber(name, near) {
+			notes = append(notes, fmt.Sprintf("a rule sets %s, and none sets %s under initial; did you mean %[2]s? (if the name is right, add it to initial)", jq.FieldSuffix(name), jq.FieldSuffix(near)))
 		}
 	}
 	return notes

@@ -156,7 +156,7 @@ func (s *search) inEvents(category, typ string, from *source, missing lookup) st
 	has := func(name string) bool {
 		return slices.ContainsFunc(parents, func(p *jq.Shape) bool { return p.Fields[name] != nil || slices.Contains(p.Texts, name) })
 	}
-	if !has(name) && (t.decoded < decodedPerType || !s.occurs[asJSON(name)]) {
+	if !has(name) && (!t.skipped || !s.occurs[asJSON(name)]) {
 		return notStored
 	}
 	for version := range t.versions {
@@ -192,10 +192,7 @@ func (s *search) addMissing(m *jq.Mention, missing lookup) {
 	name, written := m.Value, strconv.Quote
 	sentence := fmt.Sprintf("compares %s with %q", m.Text, m.Value)
 	if step := len(m.Path) - missing.stepsLeft; step < len(m.Path) {
-		name, written = m.Path[step], func(name string) string { return writtenUpTo(m, step-1) + jq.FieldSuffix(name) }
-		if s.stored != nil && s.Program == nil {
-			written = func(name string) string { return pointerTo(append(m.Path[:step:step], name)) }
-		}
+		name, written = m.Path[step], func(name string) string { return s.written(m, step, name) }
 		sentence = cmp.Or(s.verb, "reads") + " " + written(name)
 	}
 	whose := "the schema of " + missing.schemas[0] + " lacks"

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/spelling"
 )
@@ -20,6 +21,9 @@ type Scope struct {
 
 	// IsStored reports whether some event has a type, if the checker has watched only a sample.
 	IsStored func(typ string) bool
+
+	// Empty has the columns of a view that no row has ever filled. It is nil if there was no row.
+	Empty map[string]bool
 
 	// Before has the schemas before a change, or is nil. With OnlyNew, the only slips are the fields and
 	// values that the schemas lack because of the change.
@@ -55,14 +59,14 @@ type search struct {
 
 // Slips returns them in the order of the expressions, each word once for an expression.
 func (c *Checker) Slips(scope Scope) (all []Slip) {
-	copied := c.allOfEvents()
+	copied := c.allOfEvents(func(*firn.Event) bool { return true })
 	for _, x := range c.expressions {
 		s := &search{Checker: c, Scope: &scope, expression: x, copied: copied}
 		mayContinue := func() bool { return len(all)+len(s.slips) < slipsMax && !scope.isDone() }
 		if !mayContinue() {
 			break
 		}
-		onlySchemas := scope.OnlyNew || x.forSchemas != nil
+		onlySchemas := scope.OnlyNew || x.isField || x.isWritten
 		for i := 0; i < len(x.Types) && !onlySchemas && mayContinue(); i++ {
 			s.checkType(x.Types[i], x.Types)
 		}
@@ -138,7 +142,7 @@ func (s *search) checkEvent(m *jq.Mention) {
 		if near := spelling.Nearest(field, eventFields); near != "" && !s.occurs[asJSON(field)] {
 			hint = "$event." + near
 		}
-		word := writtenUpTo(m, 0)
+		word := m.WrittenUpTo(0)
 		s.add(word, "reads "+word, Verdict{Proof: "no event has such a field", Hint: "did you mean " + hint + "?"})
 	}
 }
@@ -154,7 +158,7 @@ func (s *search) comparedWith(m *jq.Mention) (texts []string) {
 }
 
 func (s *search) typeNamed(name string, beside []string) Type {
-	return Type{Name: name, Categories: s.Categories, Stored: slices.Sorted(maps.Keys(s.types)), Beside: beside}
+	return Type{Name: name, Categories: s.Categories, Stored: slices.Sorted(maps.Keys(s.types)), Beside: beside, MayBeNew: true}
 }
 
 func (s *search) checkComparedType(m *jq.Mention) {
@@ -176,7 +180,7 @@ func (s *search) checkType(name string, beside []string) {
 	}
 	if v := s.Check(s.typeNamed(name, beside)); v != (Verdict{}) && (s.IsStored == nil || !s.IsStored(name)) {
 		word := fmt.Sprintf("%q", name)
-		s.add(word, "names the type "+word+", which no event has", v)
+		s.add(word, "names the type "+word+", which no event has", v.OrDeclare(DeclareType(name, s.Categories)))
 	}
 }
 
@@ -187,7 +191,7 @@ func (s *search) checkData(m *jq.Mention, path []string) {
 		shapes[0] = s.readBeside()
 	}
 	for _, t := range s.types {
-		if s.runsOn(t) {
+		if hasVersion := s.stored == nil || s.stored.Version == 0 || t.versions[s.stored.Version]; hasVersion && s.runsOn(t) {
 			shapes = append(shapes, &t.shape)
 		}
 	}
@@ -244,7 +248,7 @@ func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
 			s.suspectField(m, i, "no state has", append(siblings, s.copied.names...))
 			shape, isOpen = &jq.Shape{}, true
 		default:
-			word := writtenUpTo(m, i)
+			word := m.WrittenUpTo(i)
 			s.add(word, "reads "+word, Verdict{Proof: "no rule sets it", Hint: s.hintAtUnset(m, i, siblings)})
 			return
 		}
@@ -264,21 +268,46 @@ func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
 
 // checkDeclared takes a column, or a field that the schema of a state declares.
 func (s *search) checkDeclared(m *jq.Mention) {
-	name, word := m.Path[0], writtenUpTo(m, 0)
-	if s.State.IsOpen() || s.State.Fields[name] != nil {
-		return
+	name, word := m.Path[0], m.WrittenUpTo(0)
+	var v Verdict
+	switch {
+	case s.State.Fields[name] != nil, s.slips != nil:
+	case !s.State.IsOpen():
+		v = Verdict{Proof: "no rule sets it", Hint: "correct the name, or add a rule that sets it"}
+		if near := spelling.Nearest(name, s.undeclared); near != "" {
+			v.Hint = "the state has " + jq.FieldSuffix(near) + ", so correct one of the two names" // either may be the mistake
+		}
+	case s.Empty[name]:
+		v = s.checkEmpty(name).OrDeclare("give it a value under initial, which may be null")
 	}
-	v := Verdict{Proof: "no rule sets it", Hint: "correct the name, or add a rule that sets it"}
-	if near := spelling.Nearest(name, s.undeclared); near != "" {
-		v.Hint = "the state has " + jq.FieldSuffix(near) + ", so correct one of the two names" // either may be the mistake
+	if text := v.After(s.Name + " " + cmp.Or(s.verb, "reads") + " " + word); text != "" {
+		s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, Unset: true, Text: text})
 	}
-	s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, Unset: name, Text: v.After(s.Name + " " + cmp.Or(s.verb, "reads") + " " + word)})
+}
+
+// checkEmpty takes a column that is always NULL, while rules merge or copy fields into the state.
+func (s *search) checkEmpty(column string) Verdict {
+	copied := s.allOfEvents(func(e *firn.Event) bool {
+		return slices.ContainsFunc(s.rulesOf(s.Fold), func(r rule) bool { return r.result.IsOpen() && r.events.accepts(e) })
+	})
+	if slices.Contains(copied.names, column) {
+		return Verdict{Proof: emptyColumn, Hint: "events have that field in another place, so add a rule that copies it"}
+	}
+	others := slices.DeleteFunc(slices.Concat(copied.names, s.undeclared), func(name string) bool { return slices.Contains(s.beside, name) })
+	switch near := spelling.Mistyped(column, others); {
+	case near == "" || s.isDeclared:
+		return Verdict{}
+	case s.NoValues:
+		return Verdict{Proof: emptyColumn, Hint: "a similar field exists"}
+	default:
+		return Verdict{Proof: emptyColumn, Hint: "did you mean " + near + "?"}
+	}
 }
 
 func (s *search) hintAtUnset(m *jq.Mention, step int, siblings []string) string {
 	name := m.Path[step]
 	if near := spelling.Nearest(name, siblings); near != "" {
-		return "did you mean " + writtenUpTo(m, step-1) + jq.FieldSuffix(near) + "?"
+		return "did you mean " + m.WrittenUpTo(step-1) + jq.FieldSuffix(near) + "?"
 	}
 	if step == 0 && m.Variable == "" && s.occurs[asJSON(name)] {
 		return "did you mean $event.data" + jq.FieldSuffix(name) + "?"
@@ -296,16 +325,37 @@ func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names 
 	if s.isDeclared || name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
 		return
 	}
+	word := s.written(m, step, name)
+	isOptional := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.IsOptional && isWithin(other.Text, word) })
+	isDistinct := func(other string) bool { // from the name, since the expression names both
+		meant := s.written(m, step, other)
+		return slices.Contains(s.beside, other) || slices.ContainsFunc(s.mentions, func(known jq.Mention) bool { return isWithin(known.Text, meant) })
+	}
 	near := spelling.Mistyped(name, names)
-	if near == "" {
+	isPlural := spelling.DifferInNumber(name, near)
+	if near == "" || isDistinct(near) || isPlural && isOptional {
 		return
 	}
-	word, meant := writtenUpTo(m, step), writtenUpTo(m, step-1)+jq.FieldSuffix(near)
-	isAlternative := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.Text == meant }) &&
-		(strings.Contains(s.Program.String(), "// "+meant) || strings.Contains(s.Program.String(), "// "+word))
-	if !isAlternative {
-		s.add(word, "reads "+word+", which "+nothingHas, Verdict{Hint: "did you mean " + meant + "?"})
+	remedy := "list it in the event's schema"
+	if isPlural && s.Program != nil {
+		remedy = "give it a default, as in (" + word + " // null)"
 	}
+	hint := Verdict{Hint: "did you mean " + s.written(m, step, near) + "?"}
+	s.add(word, cmp.Or(s.verb, "reads")+" "+word+", which "+nothingHas, hint.OrDeclare(remedy))
+}
+
+// isWithin reports whether the text of a path is that of a field, or of a part of it.
+func isWithin(path, field string) bool {
+	rest, ok := strings.CutPrefix(path, field)
+	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
+}
+
+// written returns a path up to a step, with a name at that step, as the definition writes it.
+func (s *search) written(m *jq.Mention, step int, name string) string {
+	if s.stored != nil && s.Program == nil {
+		return pointerTo(append(m.Path[:step:step], name))
+	}
+	return m.WrittenUpTo(step-1) + jq.FieldSuffix(name)
 }
 
 func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) {
@@ -324,18 +374,5 @@ func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) 
 	if s.NoValues {
 		hint = "a similar value exists"
 	}
-	s.add(word, fmt.Sprintf("compares %s with %s, which %s", m.Text, word, nothingHas), Verdict{Hint: hint})
-}
-
-// writtenUpTo returns a path through one of its steps, as an expression has it.
-func writtenUpTo(m *jq.Mention, step int) string {
-	text := m.Variable
-	for _, name := range m.Path[:step+1] {
-		if name == jq.AnyItem {
-			text = cmp.Or(text, ".") + name
-		} else {
-			text += jq.FieldSuffix(name)
-		}
-	}
-	return text
+	s.add(word, fmt.Sprintf("compares %s with %s, which %s", m.Text, word, nothingHas), Verdict{Hint: hint}.OrDeclare("list it in an enum of the event's schema"))
 }

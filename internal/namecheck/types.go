@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -34,6 +35,7 @@ type Type struct {
 
 	RuleOf   *snapshot.Declared // if it is the type of one of this fold's rules
 	OfSchema bool
+	MayBeNew bool // a definition names it, and these are deployed before their events
 }
 
 // Verdict says why a name looks like a slip. It is zero if it does not.
@@ -52,6 +54,24 @@ func (v Verdict) After(sentence string) string {
 	}
 	return ""
 }
+
+// OrDeclare adds to a hint at a similar name how to say that the name is meant.
+func (v Verdict) OrDeclare(how string) Verdict {
+	if isGuess := v.Proof == "" || v.Proof == emptyColumn; isGuess && v.Hint != "" {
+		v.Hint += " (if the name is right, " + how + ")"
+	}
+	return v
+}
+
+// DeclareType says how to declare a type before its first event.
+func DeclareType(typ string, categories []string) string {
+	if categories[0] == "" {
+		return fmt.Sprintf("declare it: {type: %q, schema: true}", typ)
+	}
+	return fmt.Sprintf("declare it: {type: %q, category: %s, schema: true}", typ, categories[0])
+}
+
+const emptyColumn = "it is NULL in every row"
 
 // The hints for an impossible name that resembles no other.
 const (
@@ -93,7 +113,36 @@ func (d *Declared) Check(t Type) Verdict {
 	if !t.OfSchema || !hasRule { // if a schema and a rule agree, only events can show a mistake
 		candidates = d.candidatesFor(&t)
 	}
-	return Verdict{Hint: Hint(t.Name, slices.DeleteFunc(candidates, func(other string) bool { return distinct[other] }))}
+	return Verdict{Hint: Hint(t.Name, slices.DeleteFunc(candidates, func(other string) bool { return distinct[other] || t.differsInMeaning(other) }))}
+}
+
+// differsInMeaning reports whether a new type is a likelier explanation than a slip for another. PartlyPaid is
+// new beside Paid, while OrderPaid in the category order is not. A schema for ItemsAdded is new beside ItemAdded.
+func (t *Type) differsInMeaning(other string) bool {
+	if !t.MayBeNew || len(ListedIn(t.Name)) > 1 || strings.ContainsAny(t.Name, Wildcards) {
+		return false
+	}
+	name, other, isPlural := strings.ToLower(t.Name), strings.ToLower(other), spelling.DifferInNumber(t.Name, other)
+	extra, isLonger := strings.CutSuffix(name, other)
+	if !isLonger {
+		extra, isLonger = strings.CutSuffix(other, name)
+		isLonger = isLonger && t.Categories[0] != "" // else the extra word may be any category
+	}
+	const typingErrorsMax = 2
+	isCategory := func(category string) bool {
+		return strings.Contains(strings.ToLower(category), strings.Trim(extra, "_- "))
+	}
+	hasOwnWord := isLonger && len(extra) > typingErrorsMax && !strings.ContainsAny(extra, ".:/") && !slices.ContainsFunc(t.Categories, isCategory)
+	return hasOwnWord || isPlural && t.OfSchema
+}
+
+// DeclaresCategory reports whether a category has a schema or a fold, other than the definition that asks.
+func (d *Declared) DeclaresCategory(category string, asking *snapshot.Declared, ofSchema bool) bool {
+	isOther := func(fold *snapshot.Declared) bool {
+		return asking == nil || fold.Name() != asking.Name() || asking.Category() == ""
+	}
+	hasSchema := !d.Schemas.isEmpty() && d.Schemas.data[category] != nil
+	return hasSchema && !ofSchema || slices.ContainsFunc(d.foldsOf([]string{category}), isOther)
 }
 
 // candidatesFor returns the types that may be meant by one.

@@ -11,19 +11,24 @@ import (
 
 // PathsOf returns the paths and jq programs of an upcaster, each for the version whose data it is about.
 func PathsOf(u *upcaster.Definition) (all []*Expression) {
-	add := func(name string, of typeVersion, at []string, paths ...[]string) {
+	add := func(name string, of typeVersion, at []string, paths [][]string, others ...[]string) {
+		beside := slices.Concat(slices.Concat(paths, others)...)
 		for _, path := range paths {
 			all = append(all, &Expression{
 				Name: name, OnData: true, At: append(slices.Clip(at), pointerTo(path)),
-				verb: "names", forSchemas: []jq.Mention{{Path: withAnyItem(path)}}, stored: &of,
+				verb: "names", forSchemas: []jq.Mention{{Path: withAnyItem(path)}}, stored: &of, beside: beside,
 			})
 		}
 	}
 	for _, s := range u.DescribeSteps() {
 		name, from := fmt.Sprintf("the step for %s from version %d", s.Type, s.From), typeVersion{s.Type, s.From}
-		add(name, from, []string{s.Type}, s.Reads...)
+		add(name, from, []string{s.Type}, s.Reads, s.Writes...)
 		if s.Program == nil {
-			add(name, typeVersion{s.NewType, s.To}, []string{s.Type}, s.Writes...)
+			read := len(all)
+			add(name, typeVersion{s.NewType, s.To}, []string{s.Type}, s.Writes)
+			for _, written := range all[read:] {
+				written.isWritten = true
+			}
 			continue
 		}
 		changed := slices.Concat(s.Writes, s.Converts)
@@ -34,12 +39,12 @@ func PathsOf(u *upcaster.Definition) (all []*Expression) {
 	}
 	for _, r := range u.Tags {
 		version, path := r.Reads()
-		add(fmt.Sprintf("the rule for the tag %s of %s", r.Key, r.Type), typeVersion{r.Type, version}, []string{"tags", r.Type}, path)
+		add(fmt.Sprintf("the rule for the tag %s of %s", r.Key, r.Type), typeVersion{r.Type, version}, []string{"tags", r.Type}, [][]string{path})
 	}
 	for i := range u.Personal {
 		r := &u.Personal[i]
 		version, paths := r.Reads()
-		add("the personal rule for "+r.Type, typeVersion{r.Type, version}, []string{"personal", r.Type}, paths...)
+		add("the personal rule for "+r.Type, typeVersion{r.Type, version}, []string{"personal", r.Type}, paths)
 	}
 	return all
 }

@@ -8,26 +8,28 @@ import (
 
 // Nearest returns the one among some names that was most likely meant by another, or "".
 func Nearest(name string, names []string) string {
-	return nearest(name, names, func(_, _, _ int) bool { return true })
+	return nearest(name, names, func(string, int) bool { return true })
 }
 
-// Mistyped is like [Nearest], but stricter. It is for fields and values, of which many are optional and
-// short: USD is no slip for UAH, and id none for order_id.
+// Mistyped is like [Nearest], but stricter. It is for fields, values and categories, of which many are
+// optional and short: USD is no slip for UAH, id none for order_id, and min_price none for max_price.
 func Mistyped(name string, names []string) string {
-	const codeMax, longName = 3, 8
-	return nearest(name, names, func(distance, letters, otherLetters int) bool {
-		return distance == 0 || distance == 1 && max(letters, otherLetters) > codeMax || distance == 2 && letters >= longName
+	const longName = 8
+	letters := len(appendLetters(nil, name))
+	return nearest(name, names, func(other string, distance int) bool {
+		isNear := distance == 1 || distance == 2 && letters >= longName
+		return distance == 0 || isNear && !areCodes(name, other) && !differInAShortWord(name, other)
 	})
 }
 
 // nearest takes time in proportion to the length of all names.
-func nearest(name string, names []string, accepts func(distance, letters, otherLetters int) bool) (best string) {
+func nearest(name string, names []string, accepts func(other string, distance int) bool) (best string) {
 	least, letters := farApart, appendLetters(nil, name)
 	var otherLetters []rune
 	for _, other := range names {
 		otherLetters = appendLetters(otherLetters[:0], other)
 		d := distance(name, other, letters, otherLetters)
-		if isBetter := d < least || d == least && best != "" && other < best; isBetter && other != name && accepts(d, len(letters), len(otherLetters)) {
+		if isBetter := d < least || d == least && best != "" && other < best; isBetter && other != name && accepts(other, d) {
 			best, least = other, d
 		}
 	}

@@ -18,10 +18,11 @@ func TestNearest(t *testing.T) {
 }
 
 func TestMistyped(t *testing.T) {
-	names := []string{"INR", "order_id", "limit", "settled", "cancelled_at", "fee"}
+	names := []string{"INR", "order_id", "limit", "settled", "cancelled_at", "fee", "max_price", "payer", "USDC", "paid_at"}
 	for name, want := range map[string]string{
 		"inr": "INR", "limt": "limit", "setled": "settled", "cancled_at": "cancelled_at", "fees": "fee",
-		"IDR": "", "id": "", "lmt": "", "limit": "",
+		"IDR": "", "id": "", "lmt": "", "limit": "", "min_price": "", "payee": "", "USDT": "",
+		"max_pirce": "max_price", "paid_ta": "paid_at",
 	} {
 		if got := Mistyped(name, names); got != want {
 			t.Errorf("%q is taken for %q, want %q", name, got, want)

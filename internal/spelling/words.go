@@ -9,7 +9,7 @@ import (
 // ordinaryWords are common in names, and within two edits of another one. Nobody types Deleted for Debited.
 var ordinaryWords = strings.Fields(`
 	accepted account acked added aged aided allocated amended amount appended applied asked assigned attached attempted attended
-	backed baked banked banned based billed blocked boarded booked bounced called canned capped changed charged checked claimed
+	backed baked banked banned based billed blocked boarded booked bounced called canned card cart capped changed charged checked claimed
 	cleaned cleared clicked cloned closed code collected committed compiled completed computed connected converted cooked copied
 	corrected count counted covered created credited curated data date debited declared declined decreased defined delayed
 	delegated deleted demoted denied departed deployed deposited deselected detached detected disabled disliked docked drafted
@@ -33,7 +33,7 @@ func differInAWord(x, y string) bool {
 		return false
 	}
 	for i := range a {
-		if areOrdinary := slices.Contains(ordinaryWords, a[i]) && slices.Contains(ordinaryWords, b[i]); areOrdinary && a[i] != b[i] || isDerived(a[i], b[i]) {
+		if areOrdinary := slices.Contains(ordinaryWords, a[i]) && slices.Contains(ordinaryWords, b[i]); areOrdinary && a[i] != b[i] || isDerived(a[i], b[i]) || differInEnding(a[i], b[i]) {
 			return true
 		}
 	}
@@ -43,6 +43,42 @@ func differInAWord(x, y string) bool {
 // isDerived reports whether one word is another with a prefix, as uninvited is.
 func isDerived(a, b string) bool {
 	return slices.ContainsFunc([]string{"un", "re", "de", "in"}, func(prefix string) bool { return a == prefix+b || b == prefix+a })
+}
+
+// differInEnding reports whether two words are forms of one, as payer and payee are.
+func differInEnding(a, b string) bool {
+	const stemMin, endings = 3, " ed ee er "
+	stem := len(a) - 2
+	haveOneStem := a != b && len(a) == len(b) && stem >= stemMin && a[:stem] == b[:stem]
+	return haveOneStem && strings.Contains(endings, " "+a[stem:]+" ") && strings.Contains(endings, " "+b[stem:]+" ")
+}
+
+// shortWordMax is the length up to which most changes of a letter give another word.
+const shortWordMax = 3
+
+// areCodes reports whether two names are as short as fee and fed, or as USDC and USDT.
+func areCodes(x, y string) bool {
+	letters := max(len(appendLetters(nil, x)), len(appendLetters(nil, y)))
+	return letters <= shortWordMax || letters == shortWordMax+1 && x+y == strings.ToUpper(x+y) && x+y != strings.ToLower(x+y)
+}
+
+// differInAShortWord reports whether two names have short words in the same place that have other letters.
+func differInAShortWord(x, y string) bool {
+	a, b := wordsOf(x), wordsOf(y)
+	for i := 0; i < len(a) && len(a) == len(b); i++ {
+		first, second := slices.Sorted(slices.Values([]rune(a[i]))), slices.Sorted(slices.Values([]rune(b[i])))
+		if len(first) == len(second) && len(first) <= shortWordMax && !slices.Equal(first, second) {
+			return true
+		}
+	}
+	return false
+}
+
+// DifferInNumber reports whether one name has a word in the plural that the other has in the singular.
+func DifferInNumber(x, y string) bool {
+	isPlural := func(many, one string) bool { return many == one+"s" || many == one+"es" }
+	a, b := wordsOf(x), wordsOf(y)
+	return !slices.Equal(a, b) && slices.EqualFunc(a, b, func(a, b string) bool { return a == b || isPlural(a, b) || isPlural(b, a) })
 }
 
 // wordsOf splits OrderPaid and order_paid into order and paid.

@@ -36,8 +36,8 @@ type Effects struct {
 	Refolded []string // the folds whose states are computed again
 	Schemas  []Schema // that are new or changed
 	Findings []Finding
-	Notes    []string // what else a reader of the plan should know
-	Warnings []string // the notes that a check of each definition has: what looks like a mistake
+	Notes    []string // remarks, which stop nothing
+	Warnings []string // likely mistakes
 	Sampled  bool     // some findings are about a sample
 
 	Evidence map[string]*Evidence // by name, for the folds with constraints that are computed again
@@ -114,7 +114,7 @@ func newComparison(change *Change, o Options) (c *comparison, err error) {
 	if c.after, err = newSide(change.After(), o); err != nil {
 		return nil, err
 	}
-	c.Warnings = c.after.notes
+	c.Notes = c.after.notes
 	c.findChanged()
 	return c, nil
 }

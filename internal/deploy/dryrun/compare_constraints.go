@@ -110,10 +110,12 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	if c.All {
 		c.foldSums[f.Name] = s.sums
 	}
-	if refusedBefore := s.asBefore && len(s.isNew) == 0 && !c.Evidence[f.Name].differs; !refusedBefore {
-		w := c.observeFollower(f)
-		w.more = append(w.more, s.refused.notes(c.NoValues)...)
-	}
+	w := c.observeFollower(f)
+	w.more = append(w.more, s.refused.notes(c.NoValues, func(e *checkedEvent) bool {
+		was := c.before.follower(f)
+		keepsRule := was != nil && before.Constrained() && was.On[was.ruleName(&e.event)] == f.On[f.ruleName(&e.event)]
+		return keepsRule && !s.isNew[e.refusal.Constraint] && !c.stepsChange(s.fold.Category()) && (e.refusal.Constraint == "" || s.asBefore)
+	})...)
 	return nil
 }
 

@@ -94,16 +94,9 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 		return err
 	}
 	sampled := c.sample.lacks(c.prefixes(followers))
-	c.Warnings = append(c.Warnings, after.report.Notes...)
-	for _, u := range c.after.upcasters {
-		if c.changes(firn.UpcasterDefinition, u.Name) && after.report.Erasable > 0 && !sampled { // else a path may match elsewhere
-			c.Warnings = append(c.Warnings, after.notes(u)...)
-		}
-	}
-	c.Warnings = slices.DeleteFunc(c.Warnings, func(note string) bool {
-		return slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Text == note })
-	})
-	if after.report.Failed == 0 {
+	notes, remarks := c.erasureNotes(after, sampled)
+	c.Notes = append(c.Notes, remarks...)
+	if after.report.Failed == 0 && len(notes) == 0 {
 		return nil
 	}
 	var earlier []*Follower
@@ -117,9 +110,13 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 		return err
 	}
 	var known ErasureReport
+	var knownNotes []string
 	if before != nil {
+		knownNotes, _ = c.erasureNotes(before, sampled)
 		known = before.finish()
 	}
+	fresh, old := splitKnown(notes, knownNotes)
+	c.Warnings, c.Notes = append(c.Warnings, fresh...), append(c.Notes, old...)
 	if after.report.Failed <= known.Failed {
 		return nil
 	}
@@ -134,6 +131,20 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 	}
 	c.Findings = append(c.Findings, f)
 	return nil
+}
+
+// erasureNotes returns those on the upcasters that change, unless they are findings already.
+func (c *comparison) erasureNotes(r *erasureRun, sampled bool) (notes, remarks []string) {
+	notes, remarks = slices.Clone(r.report.Notes), slices.Clone(r.report.Remarks)
+	for _, u := range r.upcasters {
+		if c.changes(firn.UpcasterDefinition, u.Name) && r.report.Erasable > 0 && !sampled { // else a path may match elsewhere
+			mistakes, others := r.notes(u)
+			notes, remarks = append(notes, mistakes...), append(remarks, others...)
+		}
+	}
+	return slices.DeleteFunc(notes, func(note string) bool {
+		return slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Text == note })
+	}), remarks
 }
 
 // tryErasures returns nil if the side has no rules for personal fields.

@@ -1,16 +1,13 @@
 package dryrun
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/internal/spelling"
-	"github.com/firndb/firn/upcaster"
 )
 
 // observed is a definition on which a comparison has notes.
@@ -44,38 +41,23 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
 			continue
 		}
-		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
-		affected, concerned, concerns := false, false, concernOf(u, c.after.registry)
+		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, c.after.registry, &c.Options) })
+		for _, before := range c.before.upcasters {
+			if before.Name == u.Name && before.Category == u.Category {
+				w.deployed = upcasterObserver(before, c.before.registry, &c.Options)
+			}
+		}
+		c.remarkOnPrograms(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs())
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
-			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
-			isSame := e.Type == stored.Type && e.Schema == stored.Schema && len(e.Tags) == len(stored.Tags) && bytes.Equal(e.Data, stored.Data)
-			affected = affected || !isSame || e.Fault != nil
-			concerned = concerned || concerns(stored)
-			return err
+			w.watch(stored)
+			w.deployed.watch(stored)
+			return nil
 		})
 		if err != nil {
 			return err
 		}
-		if !affected && concerned && !c.examplesOnly && !c.sample.lacks([]string{prefix}) {
-			w.more = unchangedNotes(w.events)
-		}
 	}
 	return nil
-}
-
-func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
-	filter := Filter{Categories: []string{u.Category}, Types: u.Types()}
-	for i := range u.Personal {
-		filter.Types = append(filter.Types, u.Personal[i].Type)
-	}
-	fixed := ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs())
-	w := newObserver(o, firn.UpcasterDefinition, u.Numbers, RulesOf(StepRule, u.Programs()...), fixed, filter)
-	for _, typ := range u.RenamesTo() {
-		w.filter.met[typ] = true
-	}
-	w.watchPaths(u.StepPaths())
-	w.names = namecheck.NewChecker(namecheck.PathsOf(u)...)
-	return w
 }
 
 // namesAfter returns the names that a store has under the definitions after the change.
@@ -87,19 +69,28 @@ func (c *comparison) namesAfter(store Events) *Names {
 
 // gatherWarnings collects the notes on all that was observed, and on the schemas. store has all events.
 func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
-	names := c.namesAfter(store)
+	names, namesBefore := c.namesAfter(store), c.namesWith(store, c.before.registry)
+	namesBefore.declared = names.before
 	for _, w := range c.observed {
+		var known []string
 		notes, err := w.notes(ctx, names)
+		if err == nil && notes != nil && w.deployed != nil {
+			known, err = w.deployed.notes(ctx, namesBefore)
+		}
 		if err != nil {
 			return err
 		}
-		c.Warnings = append(c.Warnings, About(w.subject, slices.Concat(w.more, notes))...)
+		c.AddNotes(w.subject, slices.Concat(w.more, notes), known)
 		c.findIneffective(w, names)
 	}
 	if err := c.noteLostFields(ctx, names); err != nil {
 		return err
 	}
 	for _, s := range c.Schemas {
+		isDeployed := slices.ContainsFunc(c.before.schemas, func(was Schema) bool { return was.Category == s.Category && was.Type == s.Type })
+		if onlyDeclares := string(s.text) == "true"; onlyDeclares || isDeployed {
+			continue
+		}
 		filter := s.Filter()
 		if c.isMisspeltInRule(&s) {
 			filter.Types = nil
@@ -168,7 +159,7 @@ func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Opt
 	names.left = viewNamesLast
 	notes, err := t.observer.notes(ctx, names)
 	if isLate {
-		notes = append(notes, fmt.Sprintf("the check for missing fields ran out of time after %s; firn apply --dry-run --all checks all events", Count(t.observer.events, "event")))
+		notes = append(notes, fmt.Sprintf("the check for misspelt names ran out of time after %s; firn apply --dry-run checks all events", Count(t.observer.events, "event")))
 	}
 	return notes, err
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/noevents"
 )
 
@@ -17,6 +18,10 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	if c.recomputes(after) { // else only its text changes
 		t.past, t.evidence = c.newPastTally(before, after), newEvidence(before, after)
 	}
+	if before != nil {
+		t.observer.deployed = before.observer(&c.Options)
+	}
+	c.remarkOnPrograms(after.Class, after.Name, after.Fold.Numbers(), append([]*jq.Program{after.Key, after.Each, after.Replace}, after.Fold.Programs()...))
 	err := c.replayInto(ctx, t, prefixes)
 	if err != nil {
 		return err
@@ -32,7 +37,12 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
 			return err
 		}
-		w.more = t.viewNotes(c.NoValues)
+		c.Notes = append(c.Notes, About(w.subject, t.sizeRemarks(c.NoValues))...)
+		if hadGaps := before != nil && !before.AcceptsPartial && slices.Equal(before.Prefixes, after.Prefixes); hadGaps {
+			c.Notes = append(c.Notes, About(w.subject, t.gapNotes())...)
+		} else {
+			w.more = t.gapNotes()
+		}
 	}
 	return nil
 }
@@ -52,7 +62,6 @@ func (c *comparison) replayInto(ctx context.Context, t *tally, prefixes []string
 
 func (c *comparison) newTally(before, after *Follower) *tally {
 	w := c.observeFollower(after).observer
-	w.rows.watch(after, c.sample.lacks(after.Prefixes))
 	return &tally{before: before, after: after, observer: w, examples: exampleList{most: c.Samples}, fields: map[changeKind]map[string]bool{}}
 }
 
@@ -77,7 +86,7 @@ type replay struct {
 
 func (c *comparison) newReplay(t *tally) *replay {
 	r := &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}, t, map[string]*rowPast{}}
-	r.rows[1].observer, r.rows[1].isPartial = t.observer, map[string]bool{}
+	r.rows[0].observer, r.rows[1].observer, r.rows[1].isPartial = t.observer.deployed, t.observer, map[string]bool{}
 	return r
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/firndb/firn"
@@ -34,6 +36,7 @@ func (r *checkedReplay) apply(ctx context.Context, e *firn.Event) error {
 		return nil
 	case !isRefused:
 		r.state = next
+		r.refused.add(e, nil)
 		return err
 	}
 	computed, err := snapshot.Computed{State: r.before}.Continue(ctx, r.fold, func(yield func(firn.Event, error) bool) { yield(*e, nil) })
@@ -51,13 +54,16 @@ func (r *checkedReplay) apply(ctx context.Context, e *firn.Event) error {
 	return nil
 }
 
-// refusedEvents counts the stored events that a fold would refuse if they were new. The application
-// that wrote them may still write such events.
+// refusedEvents finds the types whose newest event a fold could not evaluate, if it were new. The application
+// most likely still writes such events. Older ones, and those that only break a constraint, are history.
 type refusedEvents struct {
-	mu      sync.Mutex
-	count   uint64
-	first   firn.Event
-	refusal *snapshot.Refusal // of first
+	mu     sync.Mutex
+	newest map[string]checkedEvent // by type
+}
+
+type checkedEvent struct {
+	event   firn.Event        // only what names it
+	refusal *snapshot.Refusal // nil: it would be accepted
 }
 
 func (r *refusedEvents) add(e *firn.Event, refusal *snapshot.Refusal) {
@@ -66,18 +72,26 @@ func (r *refusedEvents) add(e *firn.Event, refusal *snapshot.Refusal) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.count++; r.count == 1 || e.Position < r.first.Position {
-		r.first, r.refusal = *e, refusal
+	if r.newest == nil {
+		r.newest = map[string]checkedEvent{}
+	}
+	if known, isKnown := r.newest[e.Type]; e.Position > known.event.Position && (isKnown || len(r.newest) < metTypesMax) {
+		r.newest[e.Type] = checkedEvent{firn.Event{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type}, refusal}
 	}
 }
 
-func (r *refusedEvents) notes(noValues bool) []string {
-	if r.count == 0 {
-		return nil
+// notes leaves out the refusals for which isDeployed holds. It may be nil.
+func (r *refusedEvents) notes(noValues bool, isDeployed func(*checkedEvent) bool) (notes []string) {
+	for _, typ := range slices.Sorted(maps.Keys(r.newest)) {
+		e := r.newest[typ]
+		if e.refusal == nil || e.refusal.Cause == nil || isDeployed != nil && isDeployed(&e) {
+			continue
+		}
+		note := "the newest event of the type " + typ + " would be refused if appended today"
+		if !noValues {
+			note += fmt.Sprintf(": %s: %v", nameOf(&e.event), e.refusal)
+		}
+		notes = append(notes, note+"; let the fold allow for such events, or first let the application append one that fits")
 	}
-	note := Count(r.count, "stored event") + " would be refused if appended today"
-	if !noValues {
-		note += fmt.Sprintf("; the first is %s: %v", nameOf(&r.first), r.refusal)
-	}
-	return []string{note}
+	return notes
 }

@@ -17,7 +17,8 @@ type ErasureReport struct {
 	Erasable uint64 // events that an erasure would change
 	Failed   uint64
 	Failures []ErasureFailure // those with the lowest positions
-	Notes    []string
+	Notes    []string         // likely mistakes
+	Remarks  []string         // what else a reader should know
 }
 
 // ErasureFailure is an event that cannot be erased, or at which something fails after an erasure.
@@ -94,7 +95,8 @@ func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Defini
 		return ErasureReport{}, err
 	}
 	err = r.tryAll(ctx, []string{category}, all.schemas, all.followers)
-	r.report.Notes = slices.Concat(all.notes, r.report.Notes, r.notes(u))
+	notes, remarks := r.notes(u)
+	r.report.Notes, r.report.Remarks = append(r.report.Notes, notes...), slices.Concat(all.notes, r.report.Remarks, remarks)
 	return r.finish(), err
 }
 

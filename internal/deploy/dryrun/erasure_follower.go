@@ -61,7 +61,7 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 			return err
 		}
 		if max(len(stored.byKey), len(erased.byKey), len(stored.remembered)) > rowsMax {
-			r.report.Notes = append(r.report.Notes, fmt.Sprintf("the %s has over %d rows or remembered streams, so it was checked only against erased events before position %d", f, rowsMax, e.Position))
+			r.report.Remarks = append(r.report.Remarks, fmt.Sprintf("the %s has over %d rows or remembered streams, so it was checked only against erased events before position %d", f, rowsMax, e.Position))
 			return nil
 		}
 		c := r.erase(&e, subject, false)

@@ -62,8 +62,8 @@ func (r *erasureRun) countMisses(e *firn.Event, key string) {
 }
 
 // notes says what looks like a mistake in an upcaster's rules for personal fields, and in those
-// of other upcasters for the types that it is about.
-func (r *erasureRun) notes(u *upcaster.Definition) (notes []string) {
+// of other upcasters for the types that it is about. The remarks are on types and fields that may be yet to come.
+func (r *erasureRun) notes(u *upcaster.Definition) (notes, remarks []string) {
 	own := u.Types()
 	for _, key := range r.subjects {
 		var types []string
@@ -74,13 +74,14 @@ func (r *erasureRun) notes(u *upcaster.Definition) (notes []string) {
 			shareStreams := u.Category == "" || rule.category == "" || u.Category == rule.category
 			shareType := slices.ContainsFunc(rule.followed.Types(), func(typ string) bool { return slices.Contains(own, typ) })
 			if rule.upcaster == u.Name || shareStreams && shareType && rule.fitted > 0 {
-				notes = append(notes, r.notesOn(rule)...)
+				mistakes, others := r.notesOn(rule)
+				notes, remarks = append(notes, mistakes...), append(remarks, others...)
 				types = append(types, rule.followed.Types()...)
 			}
 		}
 		notes = append(notes, r.notesOnForms(u, key, types)...)
 	}
-	return notes
+	return notes, remarks
 }
 
 // stepWarnings describes the wanted ones of the steps through which an erasure cannot follow paths or tags.
@@ -112,14 +113,13 @@ func (r *erasureRun) notesOnForms(u *upcaster.Definition, key string, types []st
 	return notes
 }
 
-func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
-	note := func(format string, args ...any) {
-		notes = append(notes, "personal "+p.name+": "+fmt.Sprintf(format, args...))
-	}
+func (r *erasureRun) notesOn(p *personalRule) (notes, remarks []string) {
+	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	remark := func(format string, args ...any) { remarks = append(remarks, fmt.Sprintf(format, args...)) }
 	derives := slices.ContainsFunc(r.tags, func(t upcaster.TagRule) bool { return t.Key == p.Subject })
 	switch {
 	case p.fitted == 0:
-		note("it matches no stored event; check that the events are stored with the type %q and this version", p.Type)
+		remark("it matches no stored event; check that the events are stored with the type %q and this version", p.Type)
 	case p.untagged > 0 && p.tagged == 0 && !derives:
 		note("none of its events has a tag %s:…, and no tag rule derives one, so erasures will miss them; check that the subject matches the tag's key", p.Subject)
 	case p.untagged > 0 && len(p.Parts()) > 0:
@@ -132,14 +132,18 @@ func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
 		if len(lacking) == len(forms) {
 			unmet = append(unmet, part)
 		} else if len(lacking) > 0 {
-			note("%q matches nothing in %s; if it has another name there, add a step that renames it, or a rule for that version", part, strings.Join(lacking, " and "))
+			remark("%q matches nothing in %s; if it has another name there, add a step that renames it, or a rule for that version", part, strings.Join(lacking, " and "))
 		}
 	}
 	if p.tagged > 0 && len(unmet) > 0 {
-		note("no stored event has anything to erase at %s; check that the path matches the stored events, before upcasting", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
+		say := remark
+		if erasesNothing := len(unmet) == len(p.Parts()); erasesNothing {
+			say = note
+		}
+		say("no stored event has anything to erase at %s; check that the path matches the stored events, before upcasting", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
 	}
 	if p.shared > 0 && !p.ChoosesItem() {
 		note("events with several subjects %s:…, where erasing one erases the fields of all: %d of %d; in a list, choose the subject's own item, as in item: /guests/*/id", p.Subject, p.shared, p.fitted)
 	}
-	return notes
+	return About("personal "+p.name, notes), About("personal "+p.name, remarks)
 }

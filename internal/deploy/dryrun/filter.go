@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,11 +73,8 @@ func (n *Names) unmatched(ctx context.Context, f *Filter) (u unmatched, _ error)
 		}
 		return n.checkTypes(ctx, f, &u)
 	})
-	if errors.Is(err, firn.ErrForbidden) { // nothing can be said of what the caller may not read
+	if errors.Is(err, firn.ErrForbidden) || errors.Is(err, errNamesLate) { // there is no evidence of a further mistake
 		return u, nil
-	}
-	if errors.Is(err, errNamesLate) {
-		u.notes, err = append(u.notes, "timed out checking whether all its categories, streams and types exist"), nil
 	}
 	return u, err
 }
@@ -100,9 +98,9 @@ func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error
 	for _, category := range f.Categories {
 		lacks, err := n.lacksStreams(ctx, prefixOf(category))
 		if lacks {
-			var categories []string
-			categories, err = n.categoriesLike(ctx, category)
-			u.note("no stream has the category", category, namecheck.Hint(category, categories))
+			var hint string
+			hint, err = n.hintAtCategory(ctx, f, category, "")
+			u.note("no stream has the category", category, hint)
 		}
 		if err != nil {
 			return err
@@ -112,7 +110,7 @@ func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error
 		lacks, err := n.lacksStreams(ctx, prefix)
 		if lacks {
 			var hint string
-			hint, err = n.hintAtStreams(ctx, prefix)
+			hint, err = n.hintAtStreams(ctx, f, prefix)
 			u.note("no stream begins with", prefix, hint)
 		}
 		if err != nil {
@@ -122,11 +120,12 @@ func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error
 	if f.OfCondition {
 		return nil
 	}
-	return n.checkStream(ctx, f.Stream, u)
+	return n.checkStream(ctx, f, u)
 }
 
-func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) error {
+func (n *Names) checkStream(ctx context.Context, f *Filter, u *unmatched) error {
 	const nothing = "there is no stream"
+	stream := f.Stream
 	if stream == "" || firn.IsSystem(stream) || !n.mayRead(stream) {
 		return nil
 	}
@@ -140,36 +139,65 @@ func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) er
 	} else if err != nil && !errors.Is(err, firn.ErrForbidden) {
 		return err
 	}
-	hint, err := n.hintAtStreams(ctx, stream)
+	hint, err := n.hintAtStreams(ctx, f, stream)
 	u.note(nothing, stream, hint)
 	return err
 }
 
 // hintAtStreams is like [namecheck.Hint], for how the names of streams begin. Ids are all near each other, so
 // after the category only case counts.
-func (n *Names) hintAtStreams(ctx context.Context, prefix string) (string, error) {
+func (n *Names) hintAtStreams(ctx context.Context, f *Filter, prefix string) (string, error) {
 	if strings.ContainsAny(prefix, namecheck.Wildcards+",") {
 		return namecheck.Hint(prefix, nil), nil
 	}
-	category, rest, hasDash := strings.Cut(prefix, "-")
-	categories, err := n.categoriesLike(ctx, category)
-	if err != nil {
-		return "", err
-	}
+	category, _, _ := strings.Cut(prefix, "-")
 	if lacks, err := n.lacksStreams(ctx, category+"-"); err != nil || !lacks {
 		if err != nil || !n.mayRead(category+"-") {
 			return "", err
 		}
 		return n.hintAtCase(ctx, category, prefix)
 	}
-	near := spelling.Nearest(category, categories)
+	return n.hintAtCategory(ctx, f, category, prefix[len(category):])
+}
+
+// hintAtCategory takes one that has no stream, and what follows it in the filter. It is taken to be new if another
+// definition has it too, or if the similar category has none of the filter's types.
+func (n *Names) hintAtCategory(ctx context.Context, f *Filter, category, rest string) (string, error) {
+	categories, err := n.categoriesLike(ctx, category)
+	if err != nil {
+		return "", err
+	}
+	if len(namecheck.ListedIn(category)) > 1 || strings.ContainsAny(category, namecheck.Wildcards) {
+		return namecheck.Hint(category, categories), nil
+	}
+	near := spelling.Mistyped(category, categories)
 	if near == "" {
 		return "", nil
 	}
-	if hasDash {
-		near += "-" + rest
+	declared, err := n.declarations()
+	if err != nil || declared.DeclaresCategory(category, f.fold, f.ofSchema) {
+		return "", err
 	}
-	return fmt.Sprintf("did you mean %q?", near), nil
+	fits := len(f.Types) == 0 || f.OfCondition || strings.EqualFold(category, near)
+	for i := 0; i < len(f.Types) && !fits && err == nil; i++ {
+		fits, err = n.hasType(ctx, prefixOf(near), f.Types[i])
+	}
+	if !fits {
+		return "", err
+	}
+	typ := cmp.Or(append(slices.Clone(f.Types), "TYPE")...)
+	return f.orDeclare(namecheck.Verdict{Hint: fmt.Sprintf("did you mean %q?", near+rest)}, typ, []string{category}).Hint, nil
+}
+
+// orDeclare adds to a hint at a similar name how to say that a type, or its category, is new.
+func (f *Filter) orDeclare(v namecheck.Verdict, typ string, categories []string) namecheck.Verdict {
+	switch {
+	case f.OfCondition || !strings.HasPrefix(v.Hint, "did you mean"):
+		return v
+	case f.ofSchema:
+		return v.OrDeclare("let it be schema: true until its first event is stored")
+	}
+	return v.OrDeclare(namecheck.DeclareType(typ, categories))
 }
 
 func (n *Names) hintAtCase(ctx context.Context, category, prefix string) (string, error) {
@@ -227,8 +255,8 @@ func (n *Names) checkUnstored(ctx context.Context, f *Filter, typ string, u *unm
 		declared = new(declared.With(f.fold))
 	}
 	stored = slices.AppendSeq(append(stored, f.Written...), maps.Keys(f.met))
-	verdict := declared.Check(namecheck.Type{Name: typ, Categories: f.categories(), Stored: stored, Beside: f.Types, RuleOf: f.fold, OfSchema: f.ofSchema})
-	if note := verdict.After(fmt.Sprintf("no event has the type %q", typ)); note != "" {
+	verdict := declared.Check(namecheck.Type{Name: typ, Categories: f.categories(), Stored: stored, Beside: f.Types, RuleOf: f.fold, OfSchema: f.ofSchema, MayBeNew: !f.OfCondition})
+	if note := f.orDeclare(verdict, typ, f.categories()).After(fmt.Sprintf("no event has the type %q", typ)); note != "" {
 		u.notes, u.types = append(u.notes, note), append(u.types, typ)
 	}
 	return nil

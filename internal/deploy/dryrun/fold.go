@@ -69,7 +69,7 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 	if r.report.Notes, err = r.observer.notes(ctx, names); err != nil {
 		return nil, err
 	}
-	r.report.Notes = append(r.report.Notes, r.refused.notes(o.NoValues)...)
+	r.report.Notes = append(r.report.Notes, r.refused.notes(o.NoValues, nil)...)
 	if r.report.Failed > 0 {
 		return &r.report, nil
 	}
@@ -119,8 +119,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	var readErr error
 	var events uint64
 	replay := checkedReplay{fold: r.fold, refused: &r.refused}
-	watched, probe := r.observer.watch(ctx)
-	state, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
+	_, foldErr := snapshot.Compute(ctx, r.fold, nil, func(yield func(firn.Event, error) bool) {
 		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
 			if readErr = err; err != nil {
 				return
@@ -132,7 +131,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 			}
 			events++
 			last = e
-			probe.begin(&last)
+			r.observer.watch(&last)
 			if e.Fault != nil {
 				err = e.Fault
 			}
@@ -148,9 +147,6 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 		return cmp.Or(readErr, ctx.Err())
 	case errors.Is(foldErr, firn.ErrUnavailable):
 		return foldErr
-	}
-	if state.Rounded {
-		r.observer.markRounded(stream)
 	}
 	r.add(&last, events, foldErr)
 	return nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -27,20 +28,14 @@ type Follower struct {
 	Retention time.Duration // how far back; 0: there is no limit
 
 	// For its notes.
-	Fold, Memory    *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
-	On              map[string]string  // see [snapshot.Declared.RuleTexts]
-	Protects        bool               // it is a fold that is permanent or has constraints, other than unique ones
-	Numbers         firn.Numbers
-	Rules           []Rule   // the very programs that Route and its rows run
-	Notes           []string // that need no events
-	RememberedTypes []string // that have a rule under remember
-	HasRule         func(*firn.Event) bool
-	AcceptsPartial  bool
-	HasReplace      bool
-	Subtracts       bool   // an event can leave a row without a fold of the others
-	NotAdditive     string // see [RowStats]
-	Untouched       Untouched
-	NamedFold       string // of a view without rules of its own
+	Fold, Memory       *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
+	On                 map[string]string  // see [snapshot.Declared.RuleTexts]
+	Protects           bool               // it is a fold that is permanent or has constraints, other than unique ones
+	Key, Each, Replace *jq.Program        // of a view; each may be nil
+	RememberedTypes    []string           // that have a rule under remember
+	AcceptsPartial     bool
+	Subtracts          bool   // an event can leave a row without a fold of the others
+	NotAdditive        string // see [RowStats]
 
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.
@@ -118,8 +113,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 		HasPast: true, On: fold.RuleTexts(),
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || len(fold.Constraints()) > 0,
-		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
-		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),
+		Fold: fold,
 		Start: func() (Row, error) {
 			state, err := fold.StartRow(nil)
 			return foldRow{state}, err
@@ -137,7 +131,7 @@ type rows struct {
 	targets    []Target       // of the last event
 
 	observer  *observer       // may be nil
-	isPartial map[string]bool // by stream: its first events are hidden; nil without an observer
+	isPartial map[string]bool // by stream: its first events are hidden; nil: it is not asked for
 }
 
 func newRows(f *Follower) rows {
@@ -153,7 +147,6 @@ type row struct {
 	place     int // among the rows of its last event
 	events    uint64
 	isPartial bool
-	ignored   *firn.Event // its first event, until one has a rule; only for a note
 
 	// Of its last event that an erasure would change.
 	rules    string
@@ -162,9 +155,9 @@ type row struct {
 
 // apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
 // at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
-func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
-	ctx := s.observer.watchEvent(unwatched, &e.Event)
-	if _, known := s.isPartial[e.Stream]; !known && s.observer != nil {
+func (s *rows) apply(ctx context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
+	s.observer.watch(&e.Event)
+	if _, known := s.isPartial[e.Stream]; !known && s.isPartial != nil {
 		s.isPartial[e.Stream] = e.Revision > 0
 	}
 	targets := []Target{{Key: e.Stream}}
@@ -172,9 +165,6 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		route, failure := s.Route(ctx, e, s.remembered[e.Stream])
 		if targets = route.Targets; route.Remembers != nil {
 			s.remembered[e.Stream] = route.Remembers
-		}
-		if s.HasReplace && s.observer != nil {
-			s.observer.addList(route)
 		}
 		if route.Replaces {
 			s.replacedAt = e.Position
@@ -187,9 +177,7 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 			broken, failed = []*row{w}, []*row{w}
 		}
 	}
-	if s.observer != nil {
-		s.observer.addSharedKeys(unwatched, s.Follower, e, targets)
-	}
+	s.observer.addSharedKeys(ctx, s.Follower, e, targets)
 	for i, t := range targets {
 		w, failsNow := s.applyToRow(ctx, e, t, rules)
 		if w.place = i; w.failure != nil {
@@ -198,31 +186,17 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		if failsNow {
 			w.failedAt, failed = e.Position, append(failed, w)
 		}
+		if w.failure == nil {
+			s.observer.watchRow(s.Columns, w.state.Columns())
+		}
 	}
-	if s.targets = targets; s.observer != nil && s.Class == firn.ViewDefinition {
-		s.observeRows(&e.Event, len(broken) > 0)
-	}
+	s.targets = targets
 	for _, w := range failed {
 		if errors.Is(w.failure, firn.ErrUnavailable) {
 			return nil, nil, w.failure
 		}
 	}
 	return broken, failed, ctx.Err()
-}
-
-// observeRows shows the observer what the last event has done to the rows of a view.
-func (s *rows) observeRows(e *firn.Event, failed bool) {
-	hasRule, leftRow := s.HasRule(e), failed
-	for _, t := range s.targets {
-		w := s.byKey[t.Key]
-		leftRow = leftRow || w.state.Columns() != nil
-		if hasRule {
-			w.ignored = nil
-		} else if w.events == 1 && s.Untouched != UntouchedMeant && w.failure == nil && w.state.Columns() != nil {
-			w.ignored = &firn.Event{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type}
-		}
-	}
-	s.observer.rows.addEvent(e, hasRule, leftRow)
 }
 
 func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string) (_ *row, failsNow bool) {

@@ -1,11 +1,11 @@
 package dryrun
 
 import (
-	"context"
 	"fmt"
-	"sync"
+	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
 )
 
@@ -25,42 +25,18 @@ func BinaryNote(class firn.DefinitionClass, name string) string {
 		`For exact decimals add the line "numbers: decimal" and create it again; firn docs reference/folds says what else changes`, class, name)
 }
 
-// ProgramNotes returns what can be said of a definition's programs without running them.
-func ProgramNotes(class firn.DefinitionClass, name string, numbers firn.Numbers, programs []*jq.Program) (notes []string) {
-	if numbers == firn.BinaryNumbers && len(programs) > 0 {
-		notes = append(notes, BinaryNote(class, name))
+// remarkOnPrograms adds what can be said of a definition's programs without running them. Some may be nil.
+func (c *comparison) remarkOnPrograms(class firn.DefinitionClass, name string, numbers firn.Numbers, programs []*jq.Program) {
+	var remarks []string
+	programs = slices.DeleteFunc(programs, func(p *jq.Program) bool { return p == nil })
+	keepsBinary := func(d firn.Definition) bool {
+		return d.Class == class && d.Name == name && strictyaml.Numbers(d.Source) == ""
+	}
+	if numbers == firn.BinaryNumbers && class != firn.ViewDefinition && len(programs) > 0 && slices.ContainsFunc(c.Next, keepsBinary) {
+		remarks = append(remarks, BinaryNote(class, name))
 	}
 	for _, p := range programs {
-		notes = append(notes, p.Notes()...)
+		remarks = append(remarks, p.Notes()...)
 	}
-	return notes
-}
-
-// Doubts keeps one example of amounts that programs treat as text: the first in the order of
-// texts, which does not depend on the workers.
-type Doubts struct {
-	mu      sync.Mutex
-	example string
-}
-
-// Watch returns a context under which programs report to d.
-func (d *Doubts) Watch(ctx context.Context) context.Context {
-	return jq.WithDoubts(ctx, func(doubt string) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		if d.example == "" || doubt < d.example {
-			d.example = doubt
-		}
-	})
-}
-
-// doubtNote has no stored value, so the name of the note is the same with and without examples.
-const doubtNote = "a rule treats amounts or times as text, or drops a fraction"
-
-// Notes returns the example, if there is one.
-func (d *Doubts) Notes() []string {
-	if d.example == "" {
-		return nil
-	}
-	return []string{doubtNote + ": " + d.example}
+	c.Notes = append(c.Notes, About(fmt.Sprintf("%s %s", class, name), remarks)...)
 }

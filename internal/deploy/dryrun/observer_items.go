@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
 
@@ -15,74 +16,60 @@ import (
 
 // SharedKey describes a target into which several items of an event go.
 type SharedKey struct {
-	First, Last any  // the inputs for these items alone
-	Merged      bool // the rule is merge, which adds up nothing
+	First, Last any // the inputs for these items alone
 }
 
-// overwrites counts the events of one type that have items with the same key.
+// overwrites counts the events of one type in which an item has replaced another one's value.
 type overwrites struct {
-	lost     itemCount // a later item has replaced another value
-	repeated itemCount // an item has changed nothing after an equal one
-	combines bool      // in some event, both items have left a trace
-	columns  map[string]bool
+	events  uint64
+	columns map[string]bool
+	first   firn.Position
+	example string // of the first event; "": it must not be shown
 }
 
-type itemCount struct {
-	events uint64
-	first  instance
-	key    string
-}
-
-// addSharedKeys tries the targets of an event. ctx must not be one that watches.
+// addSharedKeys tries the targets of an event. A nil observer tries nothing.
 func (w *observer) addSharedKeys(ctx context.Context, f *Follower, e *Event, targets []Target) {
-	var lostKey, repeatedKey *string
-	var columns []string
-	combines := false
-	for i, t := range targets {
-		if t.Shared == nil {
-			continue
-		}
-		replaced, isRepeated := tryItems(ctx, f, e, t.Shared)
-		switch {
-		case replaced != nil || t.Shared.Merged:
-			lostKey, columns = &targets[i].Key, append(columns, replaced...)
-		case isRepeated:
-			repeatedKey = &targets[i].Key
-		default:
-			combines = true
+	for i := 0; w != nil && i < len(targets); i++ {
+		if columns := replacedColumns(ctx, f, e, targets[i].Shared); columns != nil {
+			w.addOverwrite(&e.Event, targets[i].Key, columns)
+			return
 		}
 	}
-	if lostKey == nil && repeatedKey == nil && !combines {
-		return
-	}
+}
+
+func (w *observer) addOverwrite(e *firn.Event, key string, columns []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	o := w.overwritten[e.Type]
+	if o == nil && len(w.overwritten) == metTypesMax {
+		return
+	}
 	if o == nil {
 		o = &overwrites{columns: map[string]bool{}}
 		w.overwritten[e.Type] = o
 	}
-	o.combines = o.combines || combines
 	for _, column := range columns {
 		o.columns[column] = true
 	}
-	for c, key := range map[*itemCount]*string{&o.lost: lostKey, &o.repeated: repeatedKey} {
-		if key == nil {
-			continue
-		}
-		if c.events++; c.first.take(&e.Event, w.options) {
-			c.key = *key
-		}
+	if o.events++; o.events > 1 && o.first < e.Position || w.options.NoValues {
+		return
 	}
+	place := fmt.Sprintf("%s/%d @%d", e.Stream, e.Revision, e.Position)
+	if w.options.place != nil {
+		place = w.options.place(e.Position)
+	}
+	o.first, o.example = e.Position, fmt.Sprintf(", first in %s with the key %q", place, clip(key))
 }
 
-// tryItems returns the columns in which the later of two items wins, and whether the row is the same
-// with one item as with both.
-func tryItems(ctx context.Context, f *Follower, e *Event, s *SharedKey) (replaced []string, isRepeated bool) {
+// replacedColumns returns those in which the later of two different items wins. s may be nil.
+func replacedColumns(ctx context.Context, f *Follower, e *Event, s *SharedKey) (replaced []string) {
+	if s == nil {
+		return nil
+	}
 	var rows [4]map[string]any
 	for i, inputs := range [][]any{{s.First}, {s.Last}, {s.First, s.Last}, {s.Last, s.First}} {
 		if rows[i] = columnsAfter(ctx, f, e, inputs); rows[i] == nil {
-			return nil, false
+			return nil
 		}
 	}
 	first, last, both, reversed := rows[0], rows[1], rows[2], rows[3]
@@ -91,7 +78,7 @@ func tryItems(ctx context.Context, f *Follower, e *Event, s *SharedKey) (replace
 			replaced = append(replaced, c)
 		}
 	}
-	return replaced, jsonvalue.Equal(first, last) && jsonvalue.Equal(first, both)
+	return replaced
 }
 
 // columnsAfter returns nil if a new row fails or ends. The row itself reports failures.
@@ -113,44 +100,11 @@ func columnsAfter(ctx context.Context, f *Follower, e *Event, inputs []any) map[
 }
 
 func (w *observer) overwriteNotes() (notes []string) {
-	for typ, o := range w.overwritten {
-		c := o.lost
-		if !o.combines { // else equal items are right, as for a maximum
-			if c.events == 0 {
-				c = o.repeated
-			} else {
-				c.events += o.repeated.events
-			}
-		}
-		if c.events == 0 {
-			continue
-		}
-		note := fmt.Sprintf("in %s of the type %s, items have the same key and overwrite each other", Count(c.events, "event"), typ)
-		if len(o.columns) > 0 {
-			note += " (" + strings.Join(slices.Sorted(maps.Keys(o.columns)), ", ") + ")"
-		}
-		if note += c.first.String(); !w.options.NoValues {
-			note += fmt.Sprintf(" with the key %q", clip(c.key))
-		}
-		notes = append(notes, note+`; for a row for each item, put $index into the key, as in "\($event.stream)/\($index)", or add the items up in the rule`)
+	for _, typ := range slices.Sorted(maps.Keys(w.overwritten)) {
+		o := w.overwritten[typ]
+		notes = append(notes, fmt.Sprintf("in %s of the type %s, items have the same key and overwrite each other (%s)%s; "+
+			`for a row for each item, put $index into the key, as in "\($event.stream)/\($index)", or add the items up in the rule, or choose one in each with unique_by`,
+			Count(o.events, "event"), typ, strings.Join(slices.Sorted(maps.Keys(o.columns)), ", "), o.example))
 	}
-	return capped(notes)
-}
-
-// addList takes the route of an event in a view with replace.
-func (w *observer) addList(route Route) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if route.Replaces {
-		w.replaced = true
-	} else if len(route.Targets) > 0 {
-		w.addedLists++
-	}
-}
-
-func (w *observer) replaceNotes() []string {
-	if w.replaced || w.addedLists == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("replace is true for none of %s with items, so no list is replaced; check its fields and types, and make it true for a stream's first list too", Count(w.addedLists, "event"))}
+	return notes
 }

@@ -15,23 +15,26 @@ import (
 
 // expressions returns all of a follower whose names are checked.
 func (f *Follower) expressions() []*namecheck.Expression {
-	all := namecheck.RulesOf(string(OnRule), f.Fold)
-	for _, r := range f.Rules {
-		if r.Role == KeyRule || r.Role == ListRule {
-			all = append(all, &namecheck.Expression{Name: string(r.Role), Program: r.Program, IsKey: r.Role == KeyRule, HasRule: f.HasRule, At: []string{r.String()}})
+	all := slices.Concat(namecheck.RulesOf("the rule", f.Fold), namecheck.ColumnsOf(f.Fold, f.Columns))
+	for _, p := range []*jq.Program{f.Key, f.Each, f.Replace} {
+		name := "the list"
+		if p == f.Key {
+			name = "the key"
+		}
+		if p != nil {
+			all = append(all, &namecheck.Expression{Name: name, Program: p, IsKey: p == f.Key, HasRule: f.Fold.HasRule, At: []string{p.String()}})
 		}
 	}
-	all = append(all, namecheck.ColumnsOf(f.Fold, f.Columns)...)
 	var item *jq.Mention
-	if each := slices.IndexFunc(f.Rules, func(r Rule) bool { return r.Role == ListRule }); each >= 0 { // replace comes after it
-		item = cmp.Or(f.Rules[each].Result(), &jq.Mention{Variable: "$item"})
+	if f.Each != nil {
+		item = cmp.Or(f.Each.Result(), &jq.Mention{Variable: "$item"})
 	}
 	remembered := namecheck.StateOf(f.Memory)
 	for _, e := range all {
 		e.Remembered, e.Memory, e.Item = remembered, f.Memory, item
 	}
 	if f.Memory != nil {
-		all = append(all, namecheck.RulesOf(string(RememberRule), f.Memory)...)
+		all = append(all, namecheck.RulesOf("the rule under remember", f.Memory)...)
 	}
 	if f.Class == firn.FoldDefinition {
 		all = slices.Concat(all, namecheck.ConstraintsOf(f.Fold), namecheck.StateFieldsOf(f.Fold))
@@ -45,7 +48,7 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	if err != nil {
 		return nil, err
 	}
-	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), NoValues: w.options.NoValues, Done: ctx.Done()}
+	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), Empty: w.empty, NoValues: w.options.NoValues, Done: ctx.Done()}
 	if names.before != nil {
 		scope.Before = names.before.Schemas
 	}
@@ -66,26 +69,15 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	return slips, cmp.Or(err, ctx.Err())
 }
 
-// slipNotes leaves out the fields that have a note as operands, or as empty columns.
 func (w *observer) slipNotes() (notes []string) {
 	for _, slip := range w.slips {
-		switch {
-		case w.rows.notedColumns[slip.Unset]:
-		case (slip.OfSchema || slip.Unset != "") && w.locate != nil:
-			notes = append(notes, fmt.Sprintf("%s (%s)", slip.Text, w.locate(slip.Expression.At)))
-		case slip.OfSchema || !w.notedOperands[operandKey{program: slip.Expression.Program, path: slip.Word}]:
-			notes = append(notes, slip.Text)
+		if (slip.OfSchema || slip.Unset) && w.locate != nil {
+			slip.Text += " (" + w.locate(slip.Expression.At) + ")"
 		}
+		notes = append(notes, slip.Text)
 	}
-	return capped(notes)
-}
-
-// schemaLacks reports whether a field has a note because of a schema, which says more than the events can.
-func (w *observer) schemaLacks(program *jq.Program, path string) bool {
-	return slices.ContainsFunc(w.slips, func(slip namecheck.Slip) bool {
-		p := slip.Expression.Program
-		return slip.OfSchema && slip.Word == path && (p == nil || program == nil || p.String() == program.String())
-	})
+	slices.Sort(notes)
+	return notes
 }
 
 // noteLostFields has the notes on the definitions that stay as they are, and name what the schemas no longer have.
@@ -110,7 +102,7 @@ func (c *comparison) noteLostFields(ctx context.Context, names *Names) error {
 	}
 	for _, w := range unchanged {
 		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before.Schemas, OnlyNew: true, Categories: w.filter.Categories, Done: ctx.Done()})
-		c.Warnings = append(c.Warnings, About(w.subject, w.slipNotes())...)
+		c.AddNotes(w.subject, w.slipNotes(), nil)
 	}
 	return ctx.Err()
 }

@@ -20,7 +20,7 @@ type RowStats struct {
 	NotAdditive   string // why events cannot be subtracted from that row, if it has a key
 }
 
-// Notes returns what looks like a mistake.
+// Notes returns remarks on the rows that are costly.
 func (s *RowStats) Notes() (notes []string) {
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if s.LargestBytes > largeStateBytes {

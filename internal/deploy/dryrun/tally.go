@@ -122,12 +122,10 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 func (t *tally) addLive(w *row) {
 	if w.state.Rounded() {
 		t.hasRounded = true
-		t.observer.markRounded(w.key)
 	}
 	if t.stats.add(w); w.isPartial && !t.after.AcceptsPartial {
 		t.partial++
 	}
-	t.observer.rows.addRow(w, t.observer.options)
 }
 
 func (t *tally) addDifferences(key string, was, is any) {
@@ -189,11 +187,16 @@ func (t *tally) finding() Finding {
 	return f
 }
 
-// viewNotes returns those that a check has from its trial build.
-func (t *tally) viewNotes(noValues bool) (notes []string) {
+// gapNotes says which rows of a view lack events.
+func (t *tally) gapNotes() (notes []string) {
 	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated, Rounded: t.hasRounded}).Warnings(t.after.Name) {
 		notes = append(notes, w.Message)
 	}
+	return notes
+}
+
+// sizeRemarks says which rows of a view are costly.
+func (t *tally) sizeRemarks(noValues bool) []string {
 	s := t.stats
 	s.NotAdditive = t.after.NotAdditive
 	if t.after.Subtracts {
@@ -202,7 +205,7 @@ func (t *tally) viewNotes(noValues bool) (notes []string) {
 	if noValues {
 		s.LargestKey, s.LongestKey = "", ""
 	}
-	return append(notes, s.Notes()...)
+	return s.Notes()
 }
 
 // firstChange continues the number of changed rows with an example, or with where they differ.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"slices"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -18,6 +17,7 @@ type UpcasterReport struct {
 	Erasure ErasureReport // of the rules for personal fields, also those of other upcasters
 	Groups  []string      // the consumer groups that get events which the upcaster is about
 	Notes   []string      // what looks like a mistake, and is no failure
+	Remarks []string      // what else a reader should know
 }
 
 // Upcaster tries an upcaster together with those that are in force, in place of the one
@@ -33,7 +33,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
-	all, category, notes := withUpcaster(inForce, u)
+	all, category, remarks := withUpcaster(inForce, u)
 	registry, err := upcaster.NewRegistry(all...)
 	if err != nil {
 		return nil, err
@@ -43,14 +43,10 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	observer := upcasterObserver(u, &o)
-	var concerned atomic.Bool
-	concerns := concernOf(u, registry)
+	observer := upcasterObserver(u, registry, &o)
 	options.ContextFor = func(ctx context.Context, e *firn.Event) context.Context {
-		if !concerned.Load() && concerns(e) {
-			concerned.Store(true)
-		}
-		return observer.watchEvent(ctx, e)
+		observer.watch(e)
+		return ctx
 	}
 	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
@@ -68,11 +64,10 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if err != nil {
 		return nil, err
 	}
-	if report.Changed+report.Failed == 0 && concerned.Load() {
-		notes = append(notes, unchangedNotes(report.Events)...)
-	}
-	notes = append(notes, observed...)
-	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
+	return &UpcasterReport{
+		Report: report, Erasure: erasure, Groups: affectedGroups(groups, u),
+		Notes: append(observed, erasure.Notes...), Remarks: append(remarks, erasure.Remarks...),
+	}, nil
 }
 
 // withUpcaster returns the upcasters that would be in force with u, and the category whose
@@ -92,17 +87,6 @@ func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upc
 		}
 	}
 	return all, category, notes
-}
-
-// concernOf returns the test whether an upcaster names the type of a stored event that is not in today's shape.
-func concernOf(u *upcaster.Definition, all *upcaster.Registry) func(*firn.Event) bool {
-	types := u.Types()
-	return func(e *firn.Event) bool { return slices.Contains(types, e.Type) && !all.LeadsTo(e) }
-}
-
-// unchangedNotes is for an upcaster that has changed no event, although some concern it.
-func unchangedNotes(events uint64) []string {
-	return []string{fmt.Sprintf("the upcaster changes none of %s; check that its types and versions match the events", Count(events, "event"))}
 }
 
 // rangeReader reads the history in ranges of positions, so that several can be read at once.

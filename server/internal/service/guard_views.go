@@ -205,13 +205,8 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 		}
 	}
 	shapes := viewShapes{c.s.shapes.of(v.Engine())}
-	notes, err := d.Notes(shapes)
-	if err != nil {
-		return none, err
-	}
 	found, err := v.Check(ctx, d, shapes)
 	if err == nil {
-		found.Warnings = append(found.Warnings, notes...)
 		mayRead := func(prefix string) bool {
 			return who.who == nil || who.who.RequireAll(firn.RightRead, "", prefix) == nil
 		}

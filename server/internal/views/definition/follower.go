@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 	"github.com/firndb/firn/snapshot"
 )
@@ -25,12 +26,8 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, On: p.fold.RuleTexts(), Memory: p.memory,
-		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
-		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive,
-		HasPast: d.History, Retention: d.Retention, NamedFold: d.Fold,
-	}
-	if f.Untouched, err = p.untouched(); err != nil {
-		return nil, err
+		Key: p.key, Each: p.each, Replace: p.replace, AcceptsPartial: d.AcceptsPartial,
+		Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, HasPast: d.History, Retention: d.Retention,
 	}
 	if d.memory != nil {
 		f.RememberedTypes = d.memory.Types()
@@ -94,6 +91,21 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 	}
 	to.Keyless, to.Replaces = r.Keyless, r.replaces
 	return to, cmp.Or(err, r.Failure)
+}
+
+// sharedKey is [dryrun.Target.Shared].
+func (p *Plan) sharedKey(t *Target) *dryrun.SharedKey {
+	items, _ := decodeItems(t.Items) // the row reports the error
+	width := 1
+	if p.hasIndex {
+		width = 2
+	}
+	if len(items) <= width {
+		return nil
+	}
+	first, last := *t, *t
+	first.Items, last.Items = jq.Encode(items[:width]), jq.Encode(items[len(items)-width:])
+	return &dryrun.SharedKey{First: &first, Last: &last}
 }
 
 // trialRow is [dryrun.Row].

@@ -36,7 +36,6 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 	}
 	s, begun := w.engine.Sight(w.now()), time.Now()
 	b.Began = s.Head()
-	var doubts dryrun.Doubts
 	empty, err := usageOf(b.db)
 	if err != nil {
 		return found, err
@@ -46,7 +45,7 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 		hasRoom := spilled == 0 || spilled < w.files.TempBytesMax()/4 && w.disk.Room() > schema.BuildMarginBytes
 		return hasRoom && time.Since(begun) < checkLasts
 	}
-	if err := b.advance(doubts.Watch(ctx), s, mayContinue); err != nil {
+	if err := b.advance(ctx, s, mayContinue); err != nil {
 		return found, err
 	}
 	if err := b.noteRoundedRows(); err != nil {
@@ -74,7 +73,6 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 	}
 	if err == nil {
 		found.Warnings, err = b.warnings(&found)
-		found.Warnings = append(found.Warnings, doubts.Notes()...)
 	}
 	if room := w.disk.Room() - schema.BuildMarginBytes - int64(min(found.EstimatedBytes, w.disk.Reserve)); int64(found.EstimatedBytes) > room {
 		found.Warnings = append(found.Warnings, fmt.Sprintf("the view needs about %d MiB, but this node's disk can spare only %d MiB, so its build would pause; free disk space, or keep less history", found.EstimatedBytes>>20+1, max(0, room)>>20))

@@ -74,7 +74,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*json
 	)
 	return &jsonapi.UpcasterCheck{
 		Events: report.Events, Changed: report.Changed, Failed: report.Failed + report.Erasure.Failed, Affected: c.affectedBy(ctx, change),
-		Erasable: report.Erasure.Erasable, Groups: report.Groups, Notes: report.Notes,
+		Erasable: report.Erasure.Erasable, Groups: report.Groups, Notes: append(report.Notes, report.Remarks...),
 		Types:    mapped(report.Counts, func(n *upcaster.Count) jsonapi.TypeCount { return jsonapi.TypeCount(*n) }),
 		Failures: failures[:min(len(failures), failuresMax)],
 		Samples: mapped(samples, func(s *upcaster.Sample) jsonapi.Sample {
