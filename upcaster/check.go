@@ -17,9 +17,8 @@ type CheckOptions struct {
 	Workers  int                 // goroutines that upcast; default: one per processor
 	Progress func(events uint64) // called from time to time, by one goroutine, with the number of events so far
 
-	// ContextFor returns the context under which the steps of a stored event run. It is called
-	// concurrently. Default: that of the check.
-	ContextFor func(ctx context.Context, stored *firn.Event) context.Context
+	// Watch gets each stored event before its steps run. It is called concurrently, and may be nil.
+	Watch func(stored *firn.Event)
 }
 
 func (o CheckOptions) withDefaults() CheckOptions {
@@ -35,8 +34,8 @@ func (o CheckOptions) withDefaults() CheckOptions {
 	if o.Progress == nil {
 		o.Progress = func(uint64) {}
 	}
-	if o.ContextFor == nil {
-		o.ContextFor = func(ctx context.Context, _ *firn.Event) context.Context { return ctx }
+	if o.Watch == nil {
+		o.Watch = func(*firn.Event) {}
 	}
 	return o
 }
@@ -157,7 +156,8 @@ func examine(ctx context.Context, r *Registry, o CheckOptions, batch []firn.Even
 		}
 		c.Events++
 		today := *stored
-		changed, err := r.Upcast(o.ContextFor(ctx, stored), &today)
+		o.Watch(stored)
+		changed, err := r.Upcast(ctx, &today)
 		if err != nil && !errors.Is(err, firn.ErrProgram) {
 			f.err = err
 			return f

@@ -53,52 +53,61 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 	}
 	const byArticle, byIndex = `"\($event.stream)/\($item.article // "")"`, `"\($event.stream)/\($index)"`
 	for _, test := range []struct{ text, want string }{
-		{fold(`Placed: .n += $event.data.amout`), "the rule for Placed computes with $event.data.amout, which is missing or null in 2 of 2 events, first in …; did you mean $event.data.amount? "},
-		{fold(`Placed: .n = ($event.amount < 50)`), "did you mean $event.data.amount?"},
-		{fold(`Paid: .n += $event.data.amount`), "in 1 of 2 events, first in …, which has cents, text. "},
-		{fold(`Placed: '.n = ($event.data.lines | map(.qyt) | add)'`), "did you mean $event.data.lines[].qty?"},
-		{fold(`Placed: '.n = ($event.data.amout == 5)'`), "$event.data.amout, which is missing or null in 2 of 2"},
+		{fold(`Placed: .n = $event.data.amout`), "the rule for Placed reads $event.data.amout, which no event has; did you mean $event.data.amount? (if the name is right, list it"},
+		{fold(`Placed: .n = $event.amount`), "did you mean $event.data.amount?"},
+		{fold(`Placed: '.n = ($event.data.lines | map(.artcle))'`), "did you mean $event.data.lines[].article?"},
+		{fold(`Placed: 'def keep($d): .n = $d.amout; keep($event.data)'`), "did you mean $event.data.amount?"},
+		{fold(`Placed: '.n = ($event.data.amout == 5)'`), "did you mean $event.data.amount?"},
+		{fold(`Placed: .n = $event.data.amounts`), "give it a default, as in ($event.data.amounts // null)"},
+		{fold(`Placed: .n = ($event.data.amounts // null)`), ""},
+		{fold(`Placed: .n = $event.data.amount | .all = $event.data.amounts`), ""},
 		{fold(`Placed: '.n = ($event.data.gift == "x")'`), ""},
 		{fold(`Placed: '.status = "placed"', Paid: '.late = (.status == "plcaed")'`), `compares .status with "plcaed", and no rule sets that value; did you mean "placed"?`},
 		{fold(`Placed: .n += 1, Returned: .n -= 1`), ""},
 		{fold(`Placed: '.n = ($event.data.note == "x") | .note = $event.data.note'`), ""},
 		{fold(`Paid: .n += ($event.data.amount // 0)`), ""},
 		{fold(`Paid: 'if $event.data | has("amount") then .n += $event.data.amount end'`), ""},
-		{fold(`Placed: .due = $event.data.amout, Paid: .open = (.due > 0)`), "the rule for Paid computes with the state's .due, which is missing or null in 2 of 2 events"},
-		{fold(`Placed: merge, Paid: .open = (.amout > 0)`), "did you mean .amount?"},
+		{fold(`Placed: merge, Paid: .open = .amout`), "did you mean .amount?"},
 		{fold(`Placed: .due = $event.data.amount, Paid: .open = (.due > 0) | .n += 1`), ""},
-		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n += $remembered.amout + 0}, columns: {n: integer}}", "did you mean $remembered.amount?"},
-		{fold(`Placed: '.n = ([$event.data.lins[]?.qty] | add)'`), "$event.data.lins, which is missing or null in 2 of 2 events, first in …; did you mean $event.data.lines?"},
+		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n = $remembered.amout}, columns: {n: integer}}", "did you mean $remembered.amount?"},
+		{fold(`Placed: '.n = ([$event.data.lins[]?.qty] | add)'`), "did you mean $event.data.lines?"},
 		{fold(`Placed: '.n = ([$event.data.coupons[]?.qty] | add)'`), ""},
 		{fold(`Placed: '.n = ($event.data.lins // [])'`), "the rule for Placed reads $event.data.lins, which no event has; did you mean $event.data.lines?"},
-		{fold(`Placed: '.lo = ([.lo, $event.data.amount] | min)'`), "compares the state's .lo, which stays null"},
-		{fold(`Placed: 'if $event.data.amount < .lo then .lo = $event.data.amount end'`), "compares the state's .lo, which stays null"},
-		{fold(`Placed: 'if $event.data.amount > .hi then .hi = $event.data.amount end'`), ""},
 		{fold(`Placed: 'if .lo == null or $event.data.amount < .lo then .lo = $event.data.amount end'`), ""},
 		{fold(`Placed: '.lo = ([.lo // infinite, $event.data.amount] | min)'`), ""},
-		{lines(byIndex, "replace: $event.data.lnes != null"), "replace is true for none of 2 events with items"},
-		{lines(byIndex, `replace: '$event.type == "Plcaed"'`), "replace is true for none of 2 events with items"},
+		{lines(byIndex, "replace: $event.data.lnes != null"), "did you mean $event.data.lines?"},
+		{lines(byIndex, `replace: '$event.type == "Plcaed"'`), `did you mean "Placed"?`},
 		{lines(byIndex, "replace: $event.data.lines != null"), ""},
+		{lines(byIndex, `replace: '$event.type == "Amended"'`), ""},
 		{fold(`Paied: merge`), `no event has the type "Paied"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
-		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
-		{fold(`Placed: .n = $event.data.amount / 3`), "not exact"},
-		{"{view: v, category: order, on: {Placed: .n = $event.data.amount / 3}, columns: {n: json}}", "not exact"},
 		{"{view: v, category: order, on: {Placed: .n = $event.data.amount / 3}, columns: {n: real}}", ""},
-		{fold(`Placed: .n = ($event.data.amount | sin | round)`), "the last digit of sin"},
+		{"{fold: f, category: order, numbers: binary, on: {Placed: .n = ($event.data.amount | sin | round)}}", ""},
+		{fold(`Placed: '.versions = (["1.10", "1.9", "10", "9"] | sort)'`), ""},
+		{fold(`PartlyPaid: merge, Placing: merge`), ""},
+		{"{fold: f, category: orders, on: {Paid: merge}}", `did you mean "order"? (if the name is right, declare it: {type: "Paid", category: orders, schema: true})`},
+		{"{fold: f, category: invoices, on: {BatchOpened: merge}}", ""},
+		{"{view: v, category: order, columns: {amout: integer}}", "the column amout reads .amout, and it is NULL in every row; did you mean amount?"},
+		{"{view: v, category: order, columns: {qty: integer}}", "events have that field in another place"},
+		{"{view: v, category: order, initial: {amout: null}, columns: {amout: integer}}", ""},
+		{"{view: v, category: order, columns: {amount: integer, amounts: json, tip: integer}}", ""},
+		{"{view: v, category: order, key: 'select($event.data.tip) | $event.id', columns: {tip: integer}}", ""},
 		{"{fold: f, category: Order, on: {Paid: merge}}", `no stream has the category "Order"; did you mean "order"?`},
 		{"view: v\ncategory: order, invoice\ncolumns: {amount: integer}", `not as the list ["order" "invoice"]`},
 		{"{view: v, category: order, prefix: order-*, columns: {amount: integer}}", "* is not a wildcard"},
-		{"{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}", "did you mean $event.data.amount?"},
-		{lines(byArticle, "on: {Placed: merge}"), "in 2 events of the type Placed, items have the same key and overwrite each other (qty), first in … with the key \"order-1/A\"; for a row for each item, put $index"},
-		{lines(byArticle, "on: {Placed: .qty = $item.qty}"), "in 2 events of the type Placed, items have the same key"},
+		{"{view: v, category: order, on: {Paid: .n = $event.data.amout}, columns: {n: integer}}", "did you mean $event.data.amount?"},
+		{lines(byArticle, "on: {Placed: merge}"), "in 1 event of the type Placed, items have the same key and overwrite each other (qty), first in … with the key \"order-1/A\"; for a row for each item, put $index"},
+		{lines(byArticle, "on: {Placed: .qty = $item.qty}"), "in 1 event of the type Placed, items have the same key"},
 		{lines(byArticle, "on: {Placed: .qty += $item.qty}"), ""},
-		{lines(byArticle, "on: {Placed: '.qty = ([.qty, $item.qty] | max)'}"), ""},
+		{lines(byArticle, "on: {Placed: '.qty = ([.qty // 0, $item.qty] | max)'}"), ""},
 		{lines(byIndex, "on: {Placed: merge}"), ""},
-		{lines(byIndex, "on: {Placed: .qty += $item.qyt + 0}"), "did you mean $item.qty?"},
-		{lines(`"\($index)/\($item.article)"`, "on: {Placed: merge}"), "the key uses $item.article, which is missing or null in 1 of 2 events"},
-		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, jq: .gross = .amout + 1}]}", "the step for Placed computes with .amout, which is missing or null in 2 of 2 events, first in …; did you mean .amount?"},
-		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /net}}]}", "rename in the step for Placed names /amout, which is missing in 2 of 2 events, first in …; did you mean /amount?"},
+		{lines(byArticle, "on: {Placed: .qty = 1}"), ""},
+		{lines(byIndex, "on: {Placed: .qty = $item.qty | .what = $item.artcle}"), "did you mean $item.article?"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, jq: .gross = .amout}]}", "the step for Placed from version 1 reads .amout, which no event has; did you mean .amount?"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /net}}]}", "names /amout, which no event has; did you mean /amount?"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 2, to: 3, drop: [/note]}]}", "they have version 1 and the steps begin at 2"},
+		{"{upcaster: u, category: order, tags: [{type: Placed, key: n, path: /amout}]}", "did you mean /amount?"},
+		{"{upcaster: u, category: order, tags: [{type: Placed, key: coupon, path: /coupon}]}", ""},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /amount}, drop: [/note]}, {type: Paied, from: 1, to: 1, renameType: Paid}]}", ""},
 		{"{upcaster: u, category: order, steps: [{type: placed, from: 1, to: 2, drop: [/note]}]}", `did you mean "Placed"?`},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amount: /net}, jq: .gross = .net + 1}]}", ""},
@@ -129,8 +138,8 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 func TestPlanIsTheSameWithoutExamples(t *testing.T) {
 	t.Parallel()
 	o := startShop(t)
-	dir := definitions(t, `{fold: f, category: order, on: {Paid: '.n = $event.data.text + $event.data.text | .third = 10 / 3'}}`,
-		`{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}`)
+	dir := definitions(t, `{fold: f, category: order, on: {Paid: '.n = ($event.data.note == "x")', Placed: '.n = ($event.data.note == "X")'}}`,
+		`{view: v, category: order, on: {Paid: .n = $event.data.amout}, columns: {n: integer}}`)
 	var reviewed, piped deploy.Report
 	if err := errors.Join(
 		json.Unmarshal([]byte(o.run("", "apply", dir, "--dry-run", "--examples=3").out), &reviewed),
@@ -138,7 +147,7 @@ func TestPlanIsTheSameWithoutExamples(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(piped.Notes, "\n"); reviewed.Fingerprint != piped.Fingerprint || !strings.Contains(notes, "as text") || strings.Contains(notes, `"10"`) {
+	if notes := strings.Join(piped.Notes, "\n"); reviewed.Fingerprint != piped.Fingerprint || !strings.Contains(notes, "a similar value exists") || strings.Contains(notes, `mean "x"`) {
 		t.Errorf("reviewed: %q\npiped: %q", reviewed.Notes, piped.Notes)
 	}
 }
@@ -233,30 +242,83 @@ func TestAnOverwrittenGroupUpdateIsNamed(t *testing.T) {
 	}
 }
 
+// likelyMistakes returns the texts of those in the plan for some definitions.
+func likelyMistakes(t *testing.T, o *overTCP, documents ...string) (texts []string) {
+	t.Helper()
+	var plan deploy.Report
+	r := o.run("", "apply", definitions(t, documents...), "--dry-run", "--yes")
+	if err := json.Unmarshal([]byte(r.out), &plan); err != nil {
+		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
+	}
+	for _, w := range plan.Warnings {
+		texts = append(texts, w.Text)
+	}
+	return texts
+}
+
 func TestNotesFollowUpcasters(t *testing.T) {
 	t.Parallel()
 	o := startShop(t)
-	const fold = "{fold: f, category: order, on: {Placed: .n += $event.data.amount}}"
+	const fold = "{fold: f, category: order, on: {Placed: .n = $event.data.amount}}"
 	const upcaster = "{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, renameType: Ordered, rename: {/amount: /amounts}}]}"
-	o.want(exitDone, "", "apply", definitions(t, fold), "--fail-on-warning")
+	o.want(exitDone, "", "apply", definitions(t, fold))
 
-	dir := definitions(t, fold, upcaster, "{group: g, from: end, category: order, types: [Ordered]}")
-	notes := plannedNotes(t, o, dir)
-	if len(notes) != 1 || !strings.Contains(notes[0], "first in order-1/0 @1; did you mean $event.data.amounts?") {
+	documents := []string{fold, upcaster, "{group: g, from: end, category: order, types: [Ordered]}"}
+	if notes := likelyMistakes(t, o, documents...); len(notes) != 1 || !strings.Contains(notes[0], "did you mean $event.data.amounts?") {
 		t.Errorf("after a rename: %q", notes)
 	}
-	if r := o.run("", "apply", dir, "--dry-run"); !strings.Contains(r.out, "$event.data.amount") || strings.Contains(r.out+r.err, "order-1") {
-		t.Errorf("without a terminal: %s%s", r.out, r.err)
-	}
-	o.want(exitOther, "nothing was changed", "apply", dir, "--yes", "--fail-on-warning")
-	o.want(exitDone, `"applied":true`, "apply", dir, "--yes")
+	o.want(exitDone, `"applied":true`, "apply", definitions(t, documents...), "--yes")
 
-	reverted := definitions(t, fold)
-	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
-	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code", "--fail-on-warning")
-	for source, status := range map[string]int{"category: invoice": exitDone, "category: [invoice, order]": exitOther} {
-		view := "{view: v, " + source + ", initial: {n: 0}, columns: {n: integer}}"
-		o.want(status, "apply {upcaster: u, absent: true}", "apply", definitions(t, view), "--dry-run", "--fail-on-warning", "-o", "text")
+	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", definitions(t, fold), "--dry-run", "--exit-code", "-o", "text")
+	if notes := likelyMistakes(t, o, fold); notes != nil {
+		t.Errorf("without the upcaster's file: %q", notes)
+	}
+}
+
+func TestADeployedNoteStopsNoOtherChange(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	for _, c := range []struct{ text, unrelated, slip string }{
+		{"{fold: f, category: order, on: {Placed: .n = $event.data.amout%s}}", ", Paid: .paid = true", ", Paid: .paid = $event.data.cemts"},
+		{"{view: v, category: order, columns: {amout: integer%s}}", ", text: text", ", cemts: integer"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, drop: [/amout%s]}]}", ", /gift", ", /lnes"},
+		{"{group: g, from: end, category: order, types: [Plcaed%s]}", ", Sent", ", Piad"},
+	} {
+		o.want(exitDone, "did you mean", "apply", definitions(t, fmt.Sprintf(c.text, "")), "--yes")
+		for change, want := range map[string]int{c.unrelated: 0, c.slip: 1} {
+			if notes := likelyMistakes(t, o, fmt.Sprintf(c.text, change)); len(notes) != want {
+				t.Errorf("%s with %s: %q", c.text, change, notes)
+			}
+		}
+	}
+}
+
+// TestCorrectWorkHasNoNote also follows the advice of the notes on similar names.
+func TestCorrectWorkHasNoNote(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	const tagged = "{upcaster: u, category: order, tags: [{type: Placed, key: order, value: stream}], personal: [%s]}"
+	for _, documents := range [][]string{
+		{"{fold: f, category: orders, on: {Paid: merge}}", `{type: "Paid", category: orders, schema: true}`},
+		{"{limit: invoices, max_count: 5}", `{type: "TYPE", category: invoices, schema: true}`},
+		{"{group: g, from: end, category: order, types: [Laid]}", `{type: "Laid", category: order, schema: true}`},
+		{"{fold: f, category: order, on: {Placed: .n = $event.data.amout}}", "{type: Placed, category: order, schema: {properties: {amout: {}}}}"},
+		{"{view: v, category: order, on: {Placed: '.n = [range(20000)]'}, columns: {n: json}}"},
+		{"{fold: f, category: order, permanent: true, initial: {n: 0}, on: {Placed: .n += $event.data.amount}, constraints: {small: {types: [Placed], check: $event.data.amount < 6}}}"},
+		{"{fold: f, category: order, permanent: true, initial: {n: 0}, on: {Paid: .n += 1}, constraints: {some: {types: [Paid], check: $event.data.cents > 0}}}"},
+		{fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/note: x, /phone: x}}, {type: Returned, subject: order, replace: {/note: x}}")},
+	} {
+		if notes := likelyMistakes(t, o, documents...); notes != nil {
+			t.Errorf("%s: %q", documents, notes)
+		}
+	}
+	for text, want := range map[string]string{
+		"{fold: f, category: order, permanent: true, initial: {n: 0}, on: {Paid: .n += 1}, constraints: {some: {types: [Paid], check: $event.data.amount > 0}}}": "the newest event of the type Paid would be refused",
+		fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/phone: x}}"):                                                                              "no stored event has anything to erase",
+	} {
+		if notes := likelyMistakes(t, o, text); len(notes) != 1 || !strings.Contains(notes[0], want) {
+			t.Errorf("%s: %q", text, notes)
+		}
 	}
 }
 

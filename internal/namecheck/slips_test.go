@@ -47,7 +47,8 @@ func slipsOf(fold *snapshot.Declared, upcasters *upcaster.Registry, events []fir
 		if s.Disables {
 			mark = "!"
 		}
-		lines = append(lines, mark+s.Word+" "+s.Text[strings.LastIndex(s.Text, "; ")+2:])
+		text, _, _ := strings.Cut(s.Text, " (if the name is right")
+		lines = append(lines, mark+s.Word+" "+text[strings.LastIndex(text, "; ")+2:])
 	}
 	return strings.Join(lines, "\n")
 }
@@ -85,6 +86,8 @@ func TestSlipsInConstraints(t *testing.T) {
 		{"fail", `($event.data.amout // 0) < 100`, `$event.data.amout did you mean $event.data.amount?`},
 		{"fail", `all($event.data.lines[]; (.pirce // 0) >= 0)`, `$event.data.lines[].pirce did you mean $event.data.lines[].price?`},
 		{"fail", `$event.data.kind != "purchse"`, `"purchse" did you mean "purchase"?`},
+		{"fail", `$event.data.amounts > 0`, `$event.data.amounts did you mean $event.data.amount?`},
+		{"ignore", `$event.type != "PurseDebited"`, `"PurseDebited" did you mean "Debited"?`},
 
 		{"ignore", `$event.type != "Refunded" or .balance >= 0`, ""},
 		{"ignore", `$event.type != "Deleted"`, ""},
@@ -99,6 +102,9 @@ func TestSlipsInConstraints(t *testing.T) {
 		{"fail", `.x = 1 | .x == 1`, ""},
 		{"fail", `($event.data.tip // 0) >= 0 and ($event.data.id // 0) >= 0 and $event.data.currency != "IDR"`, ""},
 		{"fail", `($event.data.amount // $event.data.amout) > 0`, ""},
+		{"fail", `($event.data.amounts // 0) >= 0 and ($event.data | has("line")) and $event.data.kinds == null`, ""},
+		{"fail", `$event.data.amounts == $event.data.amount`, ""},
+		{"ignore", `$event.type != "PartlyDebited"`, ""},
 		{"merge", `.frozen != true and .status != "closed"`, ""},
 	} {
 		fold := parseFold(t, fmt.Sprintf("%s  \"*\": %s\nconstraints:\n  c: %q\n", purse, c.others, c.constraint))
@@ -125,7 +131,7 @@ $event.data.amout did you mean $event.data.amount?`
 }
 
 func TestALateEventClearsAName(t *testing.T) {
-	fold := parseFold(t, purse+"constraints: {c: '($event.data.amounts // 0) >= 0 and $event.data.kind != \"transfers\"'}")
+	fold := parseFold(t, purse+"constraints: {c: '$event.data.amounts >= 0 and $event.data.kind != \"transfers\"'}")
 	var events []firn.Event
 	for range 2 * decodedPerType {
 		events = append(events, purseEvents[0])
@@ -136,6 +142,20 @@ func TestALateEventClearsAName(t *testing.T) {
 	events = append(events, firn.Event{Type: "Credited", Data: []byte(`{"amounts":1,"kind":"transfers"}`)})
 	if got := slipsOf(fold, nil, events); got != "" {
 		t.Errorf("after it: %q", got)
+	}
+}
+
+func TestACheckerDecodesFewBytesOfManyTypes(t *testing.T) {
+	c := NewChecker(RulesOf("the rule", parseFold(t, purse))...)
+	data := fmt.Appendf(nil, `{"text":%q}`, strings.Repeat("x", 50_000))
+	for i := range 2 * typesMax {
+		c.Watch(&firn.Event{Type: fmt.Sprint("T", i), Data: data})
+	}
+	if len(c.types) > typesMax || c.decodedBytes > decodedBytesMax+len(data) {
+		t.Errorf("it has %d types, and has decoded %d bytes", len(c.types), c.decodedBytes)
+	}
+	if slips := c.Slips(Scope{Categories: []string{"purse"}}); slips != nil {
+		t.Errorf("got %+v", slips)
 	}
 }
 

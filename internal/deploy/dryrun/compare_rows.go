@@ -21,7 +21,7 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	if before != nil {
 		t.observer.deployed = before.observer(&c.Options)
 	}
-	c.remarkOnPrograms(after.Class, after.Name, after.Fold.Numbers(), append([]*jq.Program{after.Key, after.Each, after.Replace}, after.Fold.Programs()...))
+	c.remarkOnPrograms(after.Class, after.Name, after.Numbers, append([]*jq.Program{after.Key, after.Each, after.Replace}, after.Fold.Programs()...))
 	err := c.replayInto(ctx, t, prefixes)
 	if err != nil {
 		return err

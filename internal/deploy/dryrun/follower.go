@@ -32,7 +32,8 @@ type Follower struct {
 	On                 map[string]string  // see [snapshot.Declared.RuleTexts]
 	Protects           bool               // it is a fold that is permanent or has constraints, other than unique ones
 	Key, Each, Replace *jq.Program        // of a view; each may be nil
-	RememberedTypes    []string           // that have a rule under remember
+	Numbers            firn.Numbers
+	RememberedTypes    []string // that have a rule under remember
 	AcceptsPartial     bool
 	Subtracts          bool   // an event can leave a row without a fold of the others
 	NotAdditive        string // see [RowStats]
@@ -113,7 +114,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 		HasPast: true, On: fold.RuleTexts(),
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || len(fold.Constraints()) > 0,
-		Fold: fold,
+		Fold: fold, Numbers: fold.Numbers(),
 		Start: func() (Row, error) {
 			state, err := fold.StartRow(nil)
 			return foldRow{state}, err

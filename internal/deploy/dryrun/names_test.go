@@ -27,7 +27,7 @@ func TestANearCategoryIsFoundAmongManyStreams(t *testing.T) {
 		t.Fatal(err)
 	}
 	notes, err := names.Unmatched(t.Context(), Filter{Categories: []string{"ordre", "outbx"}})
-	if err != nil || len(notes) != 1 || !strings.HasSuffix(notes[0], `did you mean "order"?`) {
+	if err != nil || len(notes) != 1 || !strings.Contains(notes[0], `did you mean "order"?`) {
 		t.Errorf("%q, %v", notes, err)
 	}
 }

@@ -44,10 +44,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
 	observer := upcasterObserver(u, registry, &o)
-	options.ContextFor = func(ctx context.Context, e *firn.Event) context.Context {
-		observer.watch(e)
-		return ctx
-	}
+	options.Watch = observer.watch
 	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
 		return nil, err

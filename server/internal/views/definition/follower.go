@@ -26,7 +26,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, On: p.fold.RuleTexts(), Memory: p.memory,
-		Key: p.key, Each: p.each, Replace: p.replace, AcceptsPartial: d.AcceptsPartial,
+		Numbers: p.fold.Numbers(), Key: p.key, Each: p.each, Replace: p.replace, AcceptsPartial: d.AcceptsPartial,
 		Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, HasPast: d.History, Retention: d.Retention,
 	}
 	if d.memory != nil {
