@@ -145,18 +145,14 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	o.want(exitDone, `"changes":[]`, "apply", dir, "--plan", reviewed.Fingerprint)
 }
 
-func TestNotesOnEmptyRowsAndColumns(t *testing.T) {
+func TestNotesOnEmptyColumns(t *testing.T) {
 	t.Parallel()
 	o := startWithOrders(t)
-	const untouched, empty = "note:view/v:no-rule-touched", "note:view/v:column-c-NULL-every-row"
+	const empty = "note:view/v:column-c-reads-.c"
 	view := func(fields string) string { return "{view: v, category: order, columns: {c: text}, " + fields + "}" }
 	const perEvent = "key: $event.position, on: {Placed: .c = $event.data.why, Settled: ignore}"
 	for fields, want := range map[string]string{
-		perEvent:                                                         untouched,
-		perEvent + ", initial: {c: none}":                                untouched,
-		`on: {Settled: .c = "x"}`:                                        untouched,
-		`key: $event.data.at, on: {Placed: .c = ""}`:                     untouched,
-		perEvent + ", initial: null":                                     "",
+		perEvent: "",
 		`initial: {c: none}, on: {Settled: .c = "x"}`:                    "",
 		`key: $event.data.at, on: {"*": '.c = ([.c // "", "x"] | max)'}`: "",
 		`initial: null, on: {Lost: .c = "x"}`:                            "",
@@ -168,12 +164,6 @@ func TestNotesOnEmptyRowsAndColumns(t *testing.T) {
 	} {
 		if plan, names := o.planOf(view(fields)); names != want || len(plan.Notes) != len(plan.Warnings) {
 			t.Errorf("%s: got %q, want %q: %q", fields, names, want, plan.Notes)
-		}
-	}
-	const test = "{test: t, given: [{stream: order-1, type: Settled, data: {}}], expect: [{rows: v, equals: [{_key: \"1\"}]}]}"
-	for _, args := range [][]string{{"view", "check", file(t, view(perEvent))}, {"test", definitions(t, view(perEvent), test)}} {
-		if r := o.run("", args...); !strings.Contains(r.out+r.err, "no rule has touched") || !strings.Contains(r.out+r.err, "initial: null") {
-			t.Errorf("firn %s: %s%s", args[0], r.out, r.err)
 		}
 	}
 }

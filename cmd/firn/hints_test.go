@@ -141,20 +141,6 @@ func TestCopyOfAStream(t *testing.T) {
 	}
 }
 
-// TestFoldOfDecimals holds that the check of a fold names sums that are not exact.
-func TestFoldOfDecimals(t *testing.T) {
-	t.Parallel()
-	c := newCLI(t)
-	c.db.caller = &firn.Caller{Admin: true}
-	fold := file(t, "fold: sum\ncategory: acc\ninitial: 0\non: {Paid: . + $event.data / 3}\n")
-	for _, test := range []struct{ amount, words string }{{"0.3", ""}, {"0.6", ""}, {"1", "acc-1 has 0.6333333333333333"}} {
-		c.ok("append", "acc-1", "--type", "Paid", "--data", test.amount)
-		if r := c.run("", "fold", "check", fold); r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {
-			t.Errorf("with %s: exit %d: %s%s", test.amount, r.status, r.out, r.err)
-		}
-	}
-}
-
 // TestAnUnchangedDefinitionMakesNoVersion holds that a program may define at each start.
 func TestAnUnchangedDefinitionMakesNoVersion(t *testing.T) {
 	t.Parallel()

@@ -111,7 +111,7 @@ func TestAHalfFinishedRenameGetsANote(t *testing.T) {
 	wantNotes("reads .total, and no rule sets it", "test", dir)
 	wantNotes("reads .total, and no rule sets it", "apply", dir, "--dry-run")
 	o.want(exitDone, "", "append", "order-1", "--type", "Placed", "--data", `{"price":1}`)
-	wantNotes("is NULL in every row", "apply", dir, "--dry-run")
+	wantNotes("reads .total, and no rule sets it", "apply", dir, "--dry-run")
 }
 
 func TestOnlyTheRuleGetsTheNoteOnItsMisspeltType(t *testing.T) {

@@ -242,18 +242,29 @@ func TestAnOverwrittenGroupUpdateIsNamed(t *testing.T) {
 	}
 }
 
-// likelyMistakes returns the texts of those in the plan for some definitions.
-func likelyMistakes(t *testing.T, o *overTCP, documents ...string) (texts []string) {
+func dryRunOf(t *testing.T, o *overTCP, dir string) (plan deploy.Report) {
 	t.Helper()
-	var plan deploy.Report
-	r := o.run("", "apply", definitions(t, documents...), "--dry-run", "--yes")
+	r := o.run("", "apply", dir, "--dry-run")
 	if err := json.Unmarshal([]byte(r.out), &plan); err != nil {
 		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
 	}
-	for _, w := range plan.Warnings {
+	return plan
+}
+
+// likelyMistakes returns the texts of those in the plan for some definitions.
+func likelyMistakes(t *testing.T, o *overTCP, documents ...string) (texts []string) {
+	t.Helper()
+	for _, w := range dryRunOf(t, o, definitions(t, documents...)).Warnings {
 		texts = append(texts, w.Text)
 	}
 	return texts
+}
+
+// applyAsPlanned accepts all that the plan has.
+func applyAsPlanned(t *testing.T, o *overTCP, documents ...string) {
+	t.Helper()
+	dir := definitions(t, documents...)
+	o.want(exitDone, `"applied":true`, "apply", dir, "--plan", dryRunOf(t, o, dir).Fingerprint)
 }
 
 func TestNotesFollowUpcasters(t *testing.T) {
@@ -267,7 +278,7 @@ func TestNotesFollowUpcasters(t *testing.T) {
 	if notes := likelyMistakes(t, o, documents...); len(notes) != 1 || !strings.Contains(notes[0], "did you mean $event.data.amounts?") {
 		t.Errorf("after a rename: %q", notes)
 	}
-	o.want(exitDone, `"applied":true`, "apply", definitions(t, documents...), "--yes")
+	applyAsPlanned(t, o, documents...)
 
 	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", definitions(t, fold), "--dry-run", "--exit-code", "-o", "text")
 	if notes := likelyMistakes(t, o, fold); notes != nil {
@@ -284,7 +295,10 @@ func TestADeployedNoteStopsNoOtherChange(t *testing.T) {
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, drop: [/amout%s]}]}", ", /gift", ", /lnes"},
 		{"{group: g, from: end, category: order, types: [Plcaed%s]}", ", Sent", ", Piad"},
 	} {
-		o.want(exitDone, "did you mean", "apply", definitions(t, fmt.Sprintf(c.text, "")), "--yes")
+		if notes := likelyMistakes(t, o, fmt.Sprintf(c.text, "")); len(notes) != 1 {
+			t.Errorf("%s: %q", c.text, notes)
+		}
+		applyAsPlanned(t, o, fmt.Sprintf(c.text, ""))
 		for change, want := range map[string]int{c.unrelated: 0, c.slip: 1} {
 			if notes := likelyMistakes(t, o, fmt.Sprintf(c.text, change)); len(notes) != want {
 				t.Errorf("%s with %s: %q", c.text, change, notes)

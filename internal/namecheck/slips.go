@@ -326,21 +326,19 @@ func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names 
 		return
 	}
 	word := s.written(m, step, name)
-	isOptional := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.IsOptional && isWithin(other.Text, word) })
-	isDistinct := func(other string) bool { // from the name, since the expression names both
-		meant := s.written(m, step, other)
-		return slices.Contains(s.beside, other) || slices.ContainsFunc(s.mentions, func(known jq.Mention) bool { return isWithin(known.Text, meant) })
-	}
 	near := spelling.Mistyped(name, names)
-	isPlural := spelling.DifferInNumber(name, near)
-	if near == "" || isDistinct(near) || isPlural && isOptional {
+	meant, isPlural := s.written(m, step, near), spelling.DifferInNumber(name, near)
+	isOptional := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.IsOptional && isWithin(other.Text, word) })
+	namesBoth := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return isWithin(other.Text, meant) })
+	isMeant := isPlural && (isOptional || namesBoth) || namesBoth && m.HasAlternative || slices.Contains(s.beside, near)
+	if near == "" || isMeant {
 		return
 	}
 	remedy := "list it in the event's schema"
 	if isPlural && s.Program != nil {
 		remedy = "give it a default, as in (" + word + " // null)"
 	}
-	hint := Verdict{Hint: "did you mean " + s.written(m, step, near) + "?"}
+	hint := Verdict{Hint: "did you mean " + meant + "?"}
 	s.add(word, cmp.Or(s.verb, "reads")+" "+word+", which "+nothingHas, hint.OrDeclare(remedy))
 }
 

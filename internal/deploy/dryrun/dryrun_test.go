@@ -65,8 +65,8 @@ func TestUnreadableUpcasterIsLeftOut(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if int(r.Events) != want.events || r.Changed != 69 || len(r.Notes) != want.notes {
-			t.Errorf("%s: %d events, %d changed, notes %q; want %+v", name, r.Events, r.Changed, r.Notes, want)
+		if int(r.Events) != want.events || r.Changed != 69 || len(r.Remarks) != want.notes {
+			t.Errorf("%s: %d events, %d changed, notes %q; want %+v", name, r.Events, r.Changed, r.Remarks, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ package dryrun
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -77,7 +78,7 @@ func TestErasureRules(t *testing.T) {
 			for _, f := range r.Erasure.Failures {
 				got = append(got, fmt.Sprintf("@%d %s", f.Event.Position, f.Reason()))
 			}
-			got = append(got, r.Notes...)
+			got = slices.Concat(got, r.Notes, r.Remarks)
 			ok := len(got) == len(c.want) && int(r.Erasure.Failed) == len(r.Erasure.Failures)
 			for i := 0; ok && i < len(got); i++ {
 				ok = strings.HasPrefix(got[i], c.want[i])
@@ -163,7 +164,7 @@ func TestNotesOnWhatPersonalRulesMiss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		notes := strings.Join(r.Notes, "\n")
+		notes := strings.Join(append(r.Notes, r.Remarks...), "\n")
 		if r.Erasure.Erasable != c.erasable || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
 			t.Errorf("%s beside %s: %d erasable, notes %s", c.checked, c.inForce, r.Erasure.Erasable, notes)
 		}

@@ -65,9 +65,9 @@ func (s *Service) checkErased(caller context.Context, source []byte, found *firn
 	defer cancel()
 	report, err := dryrun.ErasedView(ctx, s, source, o)
 	if err != nil && caller.Err() == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		report.Notes, err = append(report.Notes, fmt.Sprintf("the view was checked against erased events for only %s; after creating it, run firn upcaster check to check all of them", erasedCheckLasts)), nil
+		report.Remarks, err = append(report.Remarks, fmt.Sprintf("the view was checked against erased events for only %s; after creating it, run firn upcaster check to check all of them", erasedCheckLasts)), nil
 	}
-	found.Failed, found.Warnings = found.Failed+report.Failed, slices.Concat(found.Warnings, report.Notes, report.Remarks)
+	found.Failed, found.Warnings, found.Notes = found.Failed+report.Failed, append(found.Warnings, report.Notes...), report.Remarks
 	for _, f := range report.Failures {
 		if e := &f.Event; len(found.Failures) < checkFailuresMax {
 			found.Failures = append(found.Failures, firn.ViewFailure{Key: f.Row, Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: f.Reason()})
