@@ -111,3 +111,19 @@ func (p *Plan) noteForgotten(i *Item) {
 	p.Notes = append(p.Notes, fmt.Sprintf("%s: firn apply created it and no file defines it, but its steps still change the events for all readers; "+
 		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name))
 }
+
+// mayRead reports whether an item may depend on the events of a category; "" is any.
+func (p *Plan) mayRead(i *Item, category string) bool {
+	if !i.Kind.isDeployed() {
+		return false
+	}
+	d := &Document{text: i.Text}
+	if category == "" || d.parse() != nil {
+		return true
+	}
+	if own := d.Get("category"); own != nil {
+		return own.Value == category || slices.ContainsFunc(own.Content, func(n *strictyaml.Node) bool { return n.Value == category })
+	}
+	fold := find(p.after, &Item{Kind: Fold, Name: d.textOf(string(Fold))})
+	return i.Kind != View || fold == nil || p.mayRead(fold, category)
+}

@@ -33,7 +33,7 @@ func (f *Finding) CoveredBy() []string {
 	return []string{nameFor(string(Rows), f.Subject), nameFor(string(States), f.Subject)}
 }
 
-// NoteName returns the name of a note that begins with its subject, such as note:view/pay:no-rule-touched.
+// NoteName returns the name of a note that begins with its subject, such as note:group/mail:no-event-type-Payed.
 func NoteName(note string) string {
 	subject, text, _ := strings.Cut(note, ": ")
 	return nameFor("note", subject) + ":" + gist(text)
