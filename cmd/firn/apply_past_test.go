@@ -117,9 +117,9 @@ func TestAPipelineAcceptsNamesOrAPlan(t *testing.T) {
 	t.Parallel()
 	o := startWithOrders(t)
 	o.want(exitDone, `"applied":true`, "apply", definitions(t, ordersView(orderRules, ""), orderFold(orderRules)))
-	next := []string{ordersView(delivered, ""), orderFold(delivered), "{view: lines, category: order, key: $event.position, on: {Placed: $event.data}, columns: {why: text}}"}
+	next := []string{ordersView(delivered, ""), orderFold(delivered), "{view: lines, category: order, key: $event.position, on: {Placed: $event.data}, columns: {whyy: text}}"}
 	dir := definitions(t, next...)
-	const both, note = "past:view/orders,past:fold/order", "note:view/lines:no-rule-touched"
+	const both, note = "past:view/orders,past:fold/order", "note:view/lines:column-whyy-reads-.whyy"
 	o.want(exitOther, "    --accept past:fold/order\n", "apply", dir, "--accept", "past:view/orders", "-o", "text")
 	o.want(exitDone, "", "apply", dir, "--dry-run", "--accept", both)
 	o.want(exitOther, "    --accept "+note+"\n", "apply", dir, "--dry-run", "--accept", both, "--fail-on-warning", "-o", "text")
