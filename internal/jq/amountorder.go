@@ -41,7 +41,6 @@ func (o misorder) String() string {
 }
 
 func (m *machine) checkOrder(l, r any, holds func(int) bool) error {
-	m.reportTimes(l, r, holds)
 	if !m.misordered(l, r, holds) {
 		return nil
 	}

@@ -2,7 +2,6 @@ package jq
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"regexp"
@@ -20,7 +19,7 @@ import (
 //
 //   - is converted to a number, or is the value of a numeric column;
 //   - is evidently meant as a sum, and is in the result anywhere but in a text column. That is a
-//     guess, so binary and inherited programs only report it.
+//     guess, so binary and inherited programs allow it.
 //
 // A checked program fails at once, unless the expression continues a text of its own, as in "0" + .month.
 // try cannot catch these failures: `tonumber? // 0` would hide them.
@@ -38,30 +37,12 @@ const (
 	joinAdvice    = convertAdvice + `, or join text on purpose with "\(.a)\(.b)"`
 )
 
-type doubtsKey struct{}
-
-// WithDoubts returns a context under which a program calls report where it treats amounts as
-// text or drops a fraction, and does not fail for it.
-func WithDoubts(ctx context.Context, report func(doubt string)) context.Context {
-	return context.WithValue(ctx, doubtsKey{}, report)
-}
-
-// doubt ends the run if fatal is true. Otherwise it reports to the context.
+// doubt ends the run if fatal is true. Otherwise the text may be meant as text.
 func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
 	if fatal {
 		return m.budget.stop("%s", what)
 	}
-	m.report(what)
 	return nil
-}
-
-func (m *machine) report(doubt fmt.Stringer) {
-	switch report, ok := m.budget.ctx.Value(doubtsKey{}).(func(string)); {
-	case ok && m.inShortcut: // gojq may yet repeat the run, so only it reports
-		_ = m.budget.stop("%s", doubt)
-	case ok:
-		report(doubt.String())
-	}
 }
 
 // amountBytesMax bounds the work of isAmount, which takes no steps.

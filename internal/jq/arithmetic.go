@@ -220,9 +220,6 @@ func (m *machine) multiply(l, r any) any {
 func (m *machine) remainder(l, r any) any {
 	if m.exact && m.inherited && isNumber(l) && isNumber(r) {
 		a, b := m.toWhole("%", l, decimal.Truncate), m.toWhole("%", r, decimal.Truncate)
-		if !m.equals(a, l) || !m.equals(b, r) {
-			m.report(droppedFractions{l, r})
-		}
 		return m.compute(modulo, a, b)
 	}
 	a, _ := numberOf(l)
@@ -230,16 +227,7 @@ func (m *machine) remainder(l, r any) any {
 	if fractions := a.isFloat || b.isFloat; !m.inherited || !fractions {
 		return m.compute(modulo, l, r)
 	}
-	if a.float != math.Trunc(a.float) || b.float != math.Trunc(b.float) {
-		m.report(droppedFractions{l, r})
-	}
 	return modulo.other(l, r)
-}
-
-type droppedFractions [2]any
-
-func (d droppedFractions) String() string {
-	return fmt.Sprintf(`%v %% %v drops the fractions first; with the line "numbers: decimal" it keeps them`, d[0], d[1])
 }
 
 // total is jq's add.

@@ -37,7 +37,7 @@ type machine struct {
 	budget     budget
 	input      any
 	values     []any
-	inShortcut bool
+	inShortcut bool // for tests
 	journal    journal
 	joins      map[stringID]join
 	inexact    map[stringID]operand

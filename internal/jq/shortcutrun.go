@@ -30,7 +30,6 @@ func comparison(holds func(int) bool) operation {
 		if m.budget.compared(l, r) != nil || m.misordered(l, r, holds) || m.mixesTypes(l, r) {
 			return nil, false
 		}
-		m.reportTimes(l, r, holds)
 		return holds(m.compare(l, r, forOrder)), m.budget.stopped == nil
 	}
 }

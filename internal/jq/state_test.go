@@ -97,7 +97,7 @@ func (w *twinStates) run(p *Program, event string, withReports bool) {
 	ctx, reports := WithRounding(w.Context(), &rounded), []string{}
 	if withReports {
 		report := func(text string) { reports = append(reports, text) }
-		ctx = WithDoubts(WithRounded(ctx, report), report)
+		ctx = WithRounded(ctx, report)
 	}
 	m, _ := newMachine(p) // Compile has made one before
 	outcome := func(s shortcut, run func(*Program) error) (string, int) {

@@ -2,7 +2,6 @@ package jq
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -111,25 +110,4 @@ func timeKey(text string) (string, bool) {
 		key = "9999-99" + key
 	}
 	return key, true
-}
-
-// misorderedTimes is two timestamps whose order as text is wrong.
-type misorderedTimes [2]string
-
-func (t misorderedTimes) String() string {
-	return fmt.Sprintf("%q and %q are compared as text, which is not their order in time; decimal numbers compare them as instants", t[0], t[1])
-}
-
-// reportTimes looks at a comparison in a program that is not exact.
-func (m *machine) reportTimes(l, r any, holds func(int) bool) {
-	left, _ := l.(string)
-	right, _ := r.(string)
-	if m.exact || !mayDifferFromText(left, right) || m.budget.ctx.Value(doubtsKey{}) == nil {
-		return
-	}
-	a, ok := times.ScanWritten(left)
-	b, also := times.ScanWritten(right)
-	if ok && also && holds(a.Instant().Compare(b.Instant())) != holds(strings.Compare(left, right)) {
-		m.report(misorderedTimes{left, right})
-	}
 }

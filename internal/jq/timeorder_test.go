@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/firndb/firn"
 )
 
 // randomTime is near a base, and often at the same instant as another.
@@ -103,20 +101,6 @@ func TestTimeEdges(t *testing.T) {
 		got := compileBothWays(t, expression).outcome(t, "null")
 		if isError := strings.HasPrefix(got, "the jq expression"); got != want && (!isError || !strings.Contains(got[strings.Index(got, "`: "):], want)) {
 			t.Errorf("%s gives %s, want %s", expression, got, want)
-		}
-	}
-}
-
-func TestBinaryProgramsReportTimesInTheWrongOrder(t *testing.T) {
-	for expression, want := range map[string]int{".[0] < .[1]": 1, "max": 1, ".[0] < .[2]": 0} {
-		doubts := 0
-		ctx := WithDoubts(t.Context(), func(string) { doubts++ })
-		input := []any{"2026-03-02T17:00:00-05:00", "2026-03-02T20:00:00Z", "2026-03-02T16:00:00-05:00"}
-		if want == 0 {
-			input[2] = "2026-03-03T00:00:00Z"
-		}
-		if _, err := mustCompile(t, firn.BinaryNumbers, expression).Run(ctx, input, nil); err != nil || min(doubts, 1) != want {
-			t.Errorf("%s reports %d doubts (%v)", expression, doubts, err)
 		}
 	}
 }
