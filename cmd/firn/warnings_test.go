@@ -105,9 +105,8 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{lines(byIndex, "on: {Placed: .qty = $item.qty | .what = $item.artcle}"), "did you mean $item.article?"},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, jq: .gross = .amout}]}", "the step for Placed from version 1 reads .amout, which no event has; did you mean .amount?"},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /net}}]}", "names /amout, which no event has; did you mean /amount?"},
-		{"{upcaster: u, category: order, steps: [{type: Placed, from: 2, to: 3, drop: [/note]}]}", "they have version 1 and the steps begin at 2"},
-		{"{upcaster: u, category: order, tags: [{type: Placed, key: n, path: /amout}]}", "did you mean /amount?"},
-		{"{upcaster: u, category: order, tags: [{type: Placed, key: coupon, path: /coupon}]}", ""},
+		{"{upcaster: u, category: order, tags: [{type: Placed, key: n, value: /amout}]}", "did you mean /amount?"},
+		{"{upcaster: u, category: order, tags: [{type: Placed, key: coupon, value: /coupon}]}", ""},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /amount}, drop: [/note]}, {type: Paied, from: 1, to: 1, renameType: Paid}]}", ""},
 		{"{upcaster: u, category: order, steps: [{type: placed, from: 1, to: 2, drop: [/note]}]}", `did you mean "Placed"?`},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amount: /net}, jq: .gross = .net + 1}]}", ""},
@@ -328,7 +327,7 @@ func TestCorrectWorkHasNoNote(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"{fold: f, category: order, permanent: true, initial: {n: 0}, on: {Paid: .n += 1}, constraints: {some: {types: [Paid], check: $event.data.amount > 0}}}": "the newest event of the type Paid would be refused",
-		fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/phone: x}}"):                                                                              "no stored event has anything to erase",
+		fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/ntoe: x}}"):                                                                              "did you mean /note?",
 	} {
 		if notes := likelyMistakes(t, o, text); len(notes) != 1 || !strings.Contains(notes[0], want) {
 			t.Errorf("%s: %q", text, notes)

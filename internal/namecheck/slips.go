@@ -124,6 +124,8 @@ func (s *search) check(m *jq.Mention) {
 		s.checkEvent(m)
 	case m.Variable == "" && s.OnData:
 		s.checkData(m, append([]string{"data"}, m.Path...))
+	case m.Variable == "$item" && s.Item != nil && s.Item.Variable == "$event":
+		s.checkData(m, slices.Concat(s.Item.Path, m.Path))
 	case m.Variable == "" || m.Variable == "$before":
 		s.checkState(m, s.State)
 	case m.Variable == "$remembered":

@@ -41,10 +41,10 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
 			continue
 		}
-		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, c.after.registry, &c.Options) })
+		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
 		for _, before := range c.before.upcasters {
 			if before.Name == u.Name && before.Category == u.Category {
-				w.deployed = upcasterObserver(before, c.before.registry, &c.Options)
+				w.deployed = upcasterObserver(before, &c.Options)
 			}
 		}
 		c.remarkOnPrograms(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs())

@@ -136,11 +136,7 @@ func (r *erasureRun) notesOn(p *personalRule) (notes, remarks []string) {
 		}
 	}
 	if p.tagged > 0 && len(unmet) > 0 {
-		say := remark
-		if erasesNothing := len(unmet) == len(p.Parts()); erasesNothing {
-			say = note
-		}
-		say("no stored event has anything to erase at %s; check that the path matches the stored events, before upcasting", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
+		remark("no stored event has anything to erase at %s; check that the path matches the stored events, before upcasting", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
 	}
 	if p.shared > 0 && !p.ChoosesItem() {
 		note("events with several subjects %s:…, where erasing one erases the fields of all: %d of %d; in a list, choose the subject's own item, as in item: /guests/*/id", p.Subject, p.shared, p.fitted)

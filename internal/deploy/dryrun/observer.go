@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/upcaster"
 )
 
 // observer sees the events of a fold, a view or an upcaster, and has the notes on it. The checks, the plan
@@ -24,7 +25,6 @@ type observer struct {
 	mu          sync.Mutex
 	events      uint64
 	names       *namecheck.Checker
-	steps       map[string]*stepEvents // of an upcaster, by type
 	overwritten map[string]*overwrites // by type
 	empty       map[string]bool        // see [namecheck.Scope]
 
@@ -50,6 +50,19 @@ func (f *Follower) observer(o *Options) *observer {
 	return w
 }
 
+// upcasterObserver watches stored events.
+func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
+	filter := Filter{Categories: []string{u.Category}, Types: u.Types()}
+	for i := range u.Personal {
+		filter.Types = append(filter.Types, u.Personal[i].Type)
+	}
+	w := newObserver(o, firn.UpcasterDefinition, filter, namecheck.PathsOf(u))
+	for _, typ := range u.RenamesTo() {
+		w.filter.met[typ] = true
+	}
+	return w
+}
+
 // metTypesMax limits the types that are kept only as near names.
 const metTypesMax = 1000
 
@@ -62,7 +75,6 @@ func (w *observer) watch(e *firn.Event) {
 	defer w.mu.Unlock()
 	w.events++
 	w.names.Watch(e)
-	w.steps[e.Type].add(e)
 	for typ := range e.Types() {
 		if !w.filter.met[typ] && (len(w.filter.met) < metTypesMax || slices.Contains(w.filter.Types, typ)) {
 			w.filter.met[typ] = true
@@ -97,7 +109,7 @@ func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 		w.slips, err = w.findSlips(ctx, names)
 	}
 	w.notedTypes = u.types
-	return slices.Concat(u.notes, w.slipNotes(), w.stepNotes(), w.overwriteNotes(), w.fixed), err
+	return slices.Concat(u.notes, w.slipNotes(), w.overwriteNotes(), w.fixed), err
 }
 
 // About begins notes with what they are about, such as "view pay".

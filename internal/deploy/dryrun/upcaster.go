@@ -43,7 +43,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	observer := upcasterObserver(u, registry, &o)
+	observer := upcasterObserver(u, &o)
 	options.Watch = observer.watch
 	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
