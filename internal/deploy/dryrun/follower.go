@@ -96,9 +96,6 @@ type Row interface {
 
 	// Bytes returns the size of a view's state; 0 for a fold.
 	Bytes() int
-
-	// Rounded reports whether the row has lost digits.
-	Rounded() bool
 }
 
 type foldRow struct{ state snapshot.Row }
@@ -107,7 +104,6 @@ func (r foldRow) Step(ctx context.Context, e *Event, _ any) error { return r.sta
 func (r foldRow) JSON() ([]byte, error)                           { return r.state.Text(), nil }
 func (foldRow) Columns() []any                                    { return nil }
 func (foldRow) Bytes() int                                        { return 0 }
-func (r foldRow) Rounded() bool                                   { return snapshot.Rounded(r.state) }
 
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{

@@ -26,7 +26,6 @@ type tally struct {
 	firstTruncated                                   string   // see [firn.ViewGaps]
 	keyless                                          uint64   // how many more events go into no row
 	stats                                            RowStats // afterwards
-	hasRounded                                       bool
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	examples exampleList
@@ -120,9 +119,6 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 }
 
 func (t *tally) addLive(w *row) {
-	if w.state.Rounded() {
-		t.hasRounded = true
-	}
 	if t.stats.add(w); w.isPartial && !t.after.AcceptsPartial {
 		t.partial++
 	}
@@ -189,7 +185,7 @@ func (t *tally) finding() Finding {
 
 // gapNotes says which rows of a view lack events.
 func (t *tally) gapNotes() (notes []string) {
-	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated, Rounded: t.hasRounded}).Warnings(t.after.Name) {
+	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated}).Warnings(t.after.Name) {
 		notes = append(notes, w.Message)
 	}
 	return notes

@@ -111,9 +111,8 @@ func (p *Plan) sharedKey(t *Target) *dryrun.SharedKey {
 // trialRow is [dryrun.Row].
 type trialRow struct {
 	*Plan
-	state   snapshot.Row
-	stored  []any // the columns; nil: the view has no such row
-	rounded bool
+	state  snapshot.Row
+	stored []any // the columns; nil: the view has no such row
 }
 
 func (p *Plan) startTrial() (dryrun.Row, error) {
@@ -132,13 +131,10 @@ func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err er
 		return err
 	}
 	r.stored, err = r.ValuesAfter(ctx, r.state, t, r.stored)
-	r.rounded = r.rounded || t.RowRounded
 	return err
 }
 
 func (r *trialRow) Columns() []any { return r.stored }
-
-func (r *trialRow) Rounded() bool { return r.rounded }
 
 func (r *trialRow) Bytes() int { return len(r.state.Text()) }
 
