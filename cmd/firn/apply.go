@@ -22,7 +22,7 @@ type applyOptions struct {
 	previewFlags
 	export, exitCode, wait bool
 	timed                  bool // --timeout is given
-	excerpt                bool // the argument is a file, and no directory
+	excerpt                bool // the argument is a file with one definition
 
 	// For firn up --apply.
 	decide func(*session, deploy.Review) error // takes the place of the question; nil accepts what is open
@@ -120,7 +120,7 @@ func (o *applyOptions) load(c *console, path string) (*deploy.Set, error) {
 		c.warn("a dry run does not run the tests in its input; use firn test")
 	}
 	if info, err := os.Stat(path); path == "-" || err == nil && !info.IsDir() {
-		o.excerpt = true
+		o.excerpt = len(set.Items) == 1
 	}
 	return set, nil
 }

@@ -84,7 +84,7 @@ func (s *session) endCheck(next *firn.Definition, accepted deploy.Acceptance, fa
 	if err != nil {
 		return cmp.Or(failure, err)
 	}
-	for _, note := range effects.Warnings {
+	for _, note := range slices.Concat(effects.Warnings, effects.Notes) {
 		s.printNotes([]string{strings.TrimPrefix(note, fmt.Sprintf("%s %s: ", next.Class, next.Name))})
 	}
 	shown := slices.DeleteFunc(effects.Findings, func(f dryrun.Finding) bool { return !f.Harmful && f.Kind != dryrun.Total })

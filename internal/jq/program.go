@@ -23,8 +23,7 @@ const Version = "gojq v0.12.20, firn 1"
 type Program struct {
 	compiled
 	columns   Columns
-	inherited bool    // see Program.ForColumns
-	tracer    *tracer // nil unless it is traced
+	inherited bool // see Program.ForColumns
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 
@@ -232,9 +231,6 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 }
 
 func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
-	if p.tracer != nil {
-		p.trace(ctx, input, values)
-	}
 	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
 	return result, err
 }

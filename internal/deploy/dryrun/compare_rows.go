@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/noevents"
 )
 
@@ -22,6 +23,10 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	if c.recomputes(after) { // else only its text changes
 		t.past, t.evidence = c.newPastTally(before, after), newEvidence(before, after)
 	}
+	if before != nil {
+		t.observer.deployed = before.observer(&c.Options)
+	}
+	c.remarkOnPrograms(after.Class, after.Name, after.Numbers, append([]*jq.Program{after.Key, after.Each, after.Replace}, after.Fold.Programs()...))
 	err := c.replayInto(ctx, t, prefixes)
 	if err != nil {
 		return err
@@ -37,7 +42,12 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
 			return err
 		}
-		w.more = t.viewNotes(c.NoValues)
+		c.Notes = append(c.Notes, About(w.subject, t.sizeRemarks(c.NoValues))...)
+		if hadGaps := before != nil && !before.AcceptsPartial && slices.Equal(before.Prefixes, after.Prefixes); hadGaps {
+			c.Notes = append(c.Notes, About(w.subject, t.gapNotes())...)
+		} else {
+			w.more = t.gapNotes()
+		}
 	}
 	return nil
 }
@@ -57,7 +67,6 @@ func (c *comparison) replayInto(ctx context.Context, t *tally, prefixes []string
 
 func (c *comparison) newTally(before, after *Follower) *tally {
 	w := c.observeFollower(after).observer
-	w.rows.watch(after, c.sample.lacks(after.Prefixes))
 	return &tally{
 		before: before, after: after, observer: w, fields: map[changeKind]map[string]bool{},
 		examples: exampleList{most: c.Samples}, firstGain: exampleList{most: min(c.Samples, 1)},
@@ -83,9 +92,7 @@ type replay struct {
 
 func (c *comparison) newReplay(t *tally, part *partition) *replay {
 	r := &replay{c, [2]rows{newRows(t.before, part), newRows(t.after, part)}, t, map[string]*rowPast{}}
-	if part.isFirst() {
-		r.rows[1].observer = t.observer
-	}
+	r.rows[0].observer, r.rows[1].observer = t.observer.deployed, t.observer
 	return r
 }
 
