@@ -59,7 +59,6 @@ func runViewCheck(s *session, source []byte, accepted deploy.Acceptance) error {
 	if err := s.print.Object(fields...); err != nil {
 		return err
 	}
-	s.printNotes(check.Notes)
 	if check.Failed > 0 {
 		err = firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))
 	}

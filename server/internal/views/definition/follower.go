@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 	"github.com/firndb/firn/snapshot"
 )
@@ -25,12 +26,8 @@ func ParseFollower(view *firn.Definition, folds map[string]*snapshot.Declared) (
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, On: p.fold.RuleTexts(), Memory: p.memory,
-		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
-		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive,
-		HasPast: d.History, Retention: d.Retention, NamedFold: d.Fold,
-	}
-	if f.Untouched, err = p.untouched(); err != nil {
-		return nil, err
+		Numbers: p.fold.Numbers(), Key: p.key, Each: p.each, Replace: p.replace, AcceptsPartial: d.AcceptsPartial,
+		Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, HasPast: d.History, Retention: d.Retention,
 	}
 	if d.memory != nil {
 		f.RememberedTypes = d.memory.Types()
@@ -96,12 +93,26 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 	return to, cmp.Or(err, r.Failure)
 }
 
+// sharedKey is [dryrun.Target.Shared].
+func (p *Plan) sharedKey(t *Target) *dryrun.SharedKey {
+	items, _ := decodeItems(t.Items) // the row reports the error
+	width := 1
+	if p.hasIndex {
+		width = 2
+	}
+	if len(items) <= width {
+		return nil
+	}
+	first, last := *t, *t
+	first.Items, last.Items = jq.Encode(items[:width]), jq.Encode(items[len(items)-width:])
+	return &dryrun.SharedKey{First: &first, Last: &last}
+}
+
 // trialRow is [dryrun.Row].
 type trialRow struct {
 	*Plan
-	state   snapshot.Row
-	stored  []any // the columns; nil: the view has no such row
-	rounded bool
+	state  snapshot.Row
+	stored []any // the columns; nil: the view has no such row
 }
 
 func (p *Plan) startTrial() (dryrun.Row, error) {
@@ -120,13 +131,10 @@ func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err er
 		return err
 	}
 	r.stored, err = r.ValuesAfter(ctx, r.state, t, r.stored)
-	r.rounded = r.rounded || t.RowRounded
 	return err
 }
 
 func (r *trialRow) Columns() []any { return r.stored }
-
-func (r *trialRow) Rounded() bool { return r.rounded }
 
 func (r *trialRow) Bytes() int { return len(r.state.Text()) }
 
