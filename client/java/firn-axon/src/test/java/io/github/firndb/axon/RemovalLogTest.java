@@ -165,7 +165,9 @@ class RemovalLogTest {
         .declareUpcaster(
             category,
             "{upcaster: %s, category: %s, personal: [{type: Noted, subject: account, %s}]}"
-                .formatted(category, category, rule));
+                .formatted(category, category, rule),
+            "note:personal/rule/1/of/%s:event-several-subjects-account-where-erasing-one-erases-fields-all"
+                .formatted(category));
     run("erase --prefix C- --yes --force --accept-findings --subject " + subject);
   }
 
