@@ -11,7 +11,11 @@ after(stop);
 
 const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
 const upcast = (category: string, jq: string) =>
-  firn.declareUpcaster(category, { category, steps: [{ type: "A", from: 1, to: 2, jq }] }, { accept: [`events:category/${category}`] });
+  firn.declareUpcaster(
+    category,
+    { category, steps: [{ type: "A", from: 1, to: 2, jq }] },
+    { accept: [`events:category/${category}`] },
+  );
 
 /** Gets pages of two events, and makes the change before the second one. */
 function interrupted(change: () => Promise<unknown>): Firn {

@@ -366,25 +366,28 @@ test("conflicts", async () => {
       .catch((error) => error),
   ];
   assert.ok(errors.every((error) => error instanceof ConflictError));
-  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids" | "erasure" | "unaccepted">>(errors, {
-    kind: "string",
-    retry: "string",
-    final: "boolean",
-    "status?": "number",
-    "stream?": "string",
-    "expected?": "scalar",
-    "actual?": "scalar",
-    deleted: "boolean",
-    "condition?": {
-      index: "number",
-      head: "number",
-      position: "number",
-      stream: "string",
-      revision: "number",
-      type: "string",
-      id: "string",
+  assertShape<Omit<ConflictError, keyof Error | "positions" | "ids" | "erasure" | "unaccepted">>(
+    errors,
+    {
+      kind: "string",
+      retry: "string",
+      final: "boolean",
+      "status?": "number",
+      "stream?": "string",
+      "expected?": "scalar",
+      "actual?": "scalar",
+      deleted: "boolean",
+      "condition?": {
+        index: "number",
+        head: "number",
+        position: "number",
+        stream: "string",
+        revision: "number",
+        type: "string",
+        id: "string",
+      },
     },
-  });
+  );
 });
 
 // Must compile: only a RecurringSchedule may lack a due time.

@@ -19,7 +19,7 @@ func testPlan(u user) {
 	const view = "view: planned\ncategory: plan\ninitial: {sum: 0}\non: {Noted: .sum += $event.data.amount}\ncolumns: {sum: integer}\n"
 	u.define(firn.ViewDefinition, "planned", view)
 	const rename = `{upcaster: plan, category: plan, steps: [{type: Noted, from: 1, to: 2, rename: {/amount: /cents}}]}`
-	u.get("editor?kind=upcasters").submit("source", rename, "do", "try").has("1 harmful effect", "Views to build: planned", "view planned", "150").
+	u.get("editor?kind=upcasters").submit("source", rename, "do", "try").has("1 harmful effect", "Views to build: planned", "view planned", "1 fails").
 		lacksGreen()
 
 	form := u.get("editor?kind=views&name=planned")
