@@ -53,7 +53,7 @@ def test_a_superseded_source_changes_nothing(db: Firn) -> None:
 
 def test_a_new_source_stops_until_it_is_accepted(db: Firn) -> None:
     db.append(NewEvent("till-1", "Paid", {"cents": 5}))
-    view = "{view: till, category: till, on: {Paid: .cents += $event.data.cents * %d}, columns: {cents: integer}}"
+    view = "{view: till, category: till, on: {Paid: .n += $event.data.cents * %d}, columns: {n: integer}}"
     with ThreadPoolExecutor() as instances:
         assert set(instances.map(lambda _: db.declare_view("till", view % 1), range(4))) == {1}
     with pytest.raises(InvalidError) as refusal:
@@ -63,4 +63,4 @@ def test_a_new_source_stops_until_it_is_accepted(db: Firn) -> None:
         db.declare_view("other", view % 2, accept="rows:view/till")
     assert db.declare_view("till", view % 2, accept=["rows:view/till"]) == 2
     assert db.declare_view("till", view % 1) == 2
-    assert db.sql("SELECT cents FROM till") == [{"cents": 10}]
+    assert db.sql("SELECT n FROM till") == [{"n": 10}]

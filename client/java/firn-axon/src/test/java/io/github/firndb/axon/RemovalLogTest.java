@@ -166,8 +166,9 @@ class RemovalLogTest {
             category,
             "{upcaster: %s, category: %s, personal: [{type: Noted, subject: account, %s}]}"
                 .formatted(category, category, rule),
-            "note:personal/rule/1/of/%s:event-several-subjects-account-where-erasing-one-erases-fields-all"
-                .formatted(category));
+            "note:personal/rule/1/of/"
+                + category
+                + ":event-several-subjects-account-where-erasing-one-erases-fields-all");
     run("erase --prefix C- --yes --force --accept-findings --subject " + subject);
   }
 

@@ -46,7 +46,7 @@ public final class Definitions {
   }
 
   /**
-   * Declares a view, and waits until this source or a later one answers queries. Zero does not wait.
+   * Declares a view, and waits until this source or a later one answers. Zero does not wait.
    *
    * @throws TimedOutException if the view is declared, but still being built
    */
@@ -63,7 +63,8 @@ public final class Definitions {
   }
 
   private long declare(String kind, String name, String source, String... accept) {
-    return new Declaration(session.forOperation(), kind, name, source).apply(List.of(accept)).version();
+    var declaration = new Declaration(session.forOperation(), kind, name, source);
+    return declaration.apply(List.of(accept)).version();
   }
 
   private static void awaitView(Session operation, String name, long version, Duration wait) {
