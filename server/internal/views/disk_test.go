@@ -27,7 +27,7 @@ const (
 	bulky = `
 view: bulky
 category: bulk
-on: {'*': '.n += 1 | .text = ($event.position + 1000000000 | tostring) * 10000'}
+on: {'*': '.n += 1 | .text = "x\($event.position + 100000000)" * 10000'}
 columns: {n: integer, text: text}
 `
 	bulkyBytes = 100_000

@@ -19,7 +19,7 @@ on:
 columns: {n: real}
 `
 	const kept, switched = "[[2],[2],[2]]", "[[2.5]]"
-	n := start(t)
+	n := startHolding(t, lenientVersion)
 	want := func(name, more, rows string) {
 		t.Helper()
 		n.define("view: " + name + rules + more)

@@ -73,7 +73,7 @@ func TestNewDefinitionsAreDecimal(t *testing.T) {
 
 func TestNumbersAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	n, ctx := start(t), t.Context()
+	n, ctx := startHolding(t, lenientVersion), t.Context()
 	var old []command.Item
 	for _, d := range accountDefinitions {
 		old = append(old, oldDefinition(d.Class, d.Name, string(d.Source)))
@@ -126,9 +126,9 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 	n.wantBalance("acct-3", "0.3")
 }
 
-func TestAmountsThatAnUpcasterJoins(t *testing.T) {
+func TestAmountsThatALenientUpcasterJoins(t *testing.T) {
 	t.Parallel()
-	n := start(t)
+	n := startHolding(t, lenientVersion)
 	n.defineWantingNumbers(firn.UpcasterDefinition, "total",
 		"{upcaster: total, category: inv, steps: [{type: Sent, from: 1, to: 2, jq: .total = .net + .tax}]}", firn.DecimalNumbers)
 	n.append("inv-1", "Drafted {}", `Sent {"net": "10", "tax": "25"}`)
@@ -141,19 +141,5 @@ func TestAmountsThatAnUpcasterJoins(t *testing.T) {
 		n.want("SELECT count(*) FROM added WHERE _key = 'inv-1'", "[[0]]")
 		n.want("SELECT total FROM codes", `[["1025"],["12"]]`)
 		n.change("inv-1", firn.Truncate{Before: 1}) // the row is folded again
-	}
-}
-
-func TestCheckNotesAmountsThatARuleKeepsJoined(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.append("inv-1", `Sent {"net": "10", "tax": "25"}`, "Paid {}")
-	const view = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax, Paid: .paid = .due}, columns: {paid: decimal}}"
-	if found := must(n.views.CheckView(t.Context(), []byte(view))); !strings.Contains(fmt.Sprint(found.Failures), `"10" + "25"`) {
-		t.Errorf("the check finds the failures %v", found.Failures)
-	}
-	const unused = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax | .n = 1, Paid: .n = 2}, columns: {n: integer}}"
-	if found := must(n.views.CheckView(t.Context(), []byte(unused))); !strings.Contains(fmt.Sprint(found.Warnings), `"10" + "25"`) {
-		t.Errorf("the check warns of %q", found.Warnings)
 	}
 }

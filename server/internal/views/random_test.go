@@ -164,11 +164,10 @@ func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any
 		}
 		var data plainItem
 		check(json.Unmarshal(e.Data, &data))
-		hasRule := e.Type != "Plus"
 		if v.remembers && e.Type == "Added" && data.Owner != "" && remembered[e.Stream].Owner != "nobody" {
 			remembered[e.Stream] = data
 		}
-		if !hasRule && (v.hasEach || remembered[e.Stream].Owner == "nobody") {
+		if hasRule := e.Type != "Plus"; !hasRule {
 			continue
 		}
 		items := v.items(plainEvent{e.Stream, data, remembered[e.Stream]})
@@ -179,7 +178,7 @@ func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any
 			gaps.Failed++
 			continue
 		}
-		if hasOwner("") && hasRule {
+		if hasOwner("") {
 			gaps.Keyless++
 			gaps.FirstKeyless = cmp.Or(gaps.FirstKeyless, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type))
 		}

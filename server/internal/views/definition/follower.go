@@ -112,7 +112,7 @@ func (p *Plan) startTrial() (dryrun.Row, error) {
 func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err error) {
 	t, routed := input.(*Target)
 	if !routed {
-		if t = (&Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}); r.passesOver(t.Entry) {
+		if t = (&Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}); r.PassesOver(t.Entry) {
 			return nil
 		}
 	}

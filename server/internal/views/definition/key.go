@@ -111,7 +111,7 @@ func (p *Plan) RouteOf(ctx context.Context, e *Entry, targets []Target) (Route, 
 		ctx = jq.WithRounding(ctx, &e.RouteRounded)
 	}
 	switch {
-	case p.key == nil && p.passesOver(e):
+	case p.key == nil && p.PassesOver(e):
 		return r, nil
 	case p.key == nil:
 		r.Targets = append(r.Targets, Target{Entry: e, Key: e.Stream})
@@ -122,7 +122,7 @@ func (p *Plan) RouteOf(ctx context.Context, e *Entry, targets []Target) (Route, 
 		return Route{Failure: e.Memory.failureAt(&e.Event, p.fold.HasRule(&e.Event))}, nil
 	case p.each != nil:
 		r.Failure = p.addItems(ctx, e, &r)
-	case !p.passesOver(e):
+	case !p.PassesOver(e):
 		r.Failure = p.addEvent(ctx, e, &r)
 	}
 	if r.Failure == nil && p.Tenants != nil {
@@ -133,16 +133,13 @@ func (p *Plan) RouteOf(ctx context.Context, e *Entry, targets []Target) (Route, 
 		return r, nil
 	case IsTransient(ctx, r.Failure):
 		return Route{}, r.Failure
-	case !p.Lenient && !p.fold.HasRule(&e.Event): // it needs no key
-		return Route{}, nil
 	}
 	return Route{Failure: r.Failure}, nil
 }
 
-// passesOver reports whether an event goes into no row, because it has no rule. It does go into one if its
-// stream has hidden events: those may have begun the row, which must then count as partial.
-func (p *Plan) passesOver(e *Entry) bool {
-	return !p.Lenient && e.Fault == nil && !e.Partial && !p.fold.HasRule(&e.Event)
+// PassesOver reports whether an upcast event goes into no row, because it has no rule.
+func (p *Plan) PassesOver(e *Entry) bool {
+	return !p.Lenient && e.Fault == nil && !p.fold.HasRule(&e.Event)
 }
 
 // addEvent adds the one target of an event in a view without each.

@@ -105,7 +105,7 @@ func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start 
 		if len(targets) > 0 {
 			next = int64(targets[len(targets)-1].Revision) + 1
 		}
-		return targets, next, err
+		return slices.DeleteFunc(targets, func(t *definition.Target) bool { return b.PassesOver(t.Entry) }), next, err
 	}
 	sources, err := b.sourcesOf(key, schema.SourceID(start), left.events)
 	if err != nil {
