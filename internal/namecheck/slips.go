@@ -295,9 +295,8 @@ func (s *search) checkEmpty(column string) Verdict {
 	if slices.Contains(copied.names, column) {
 		return Verdict{Proof: emptyColumn, Hint: "events have that field in another place, so add a rule that copies it"}
 	}
-	others := slices.DeleteFunc(slices.Concat(copied.names, s.undeclared), func(name string) bool { return slices.Contains(s.beside, name) })
-	switch near := spelling.Mistyped(column, others); {
-	case near == "" || s.isDeclared:
+	switch near := spelling.Mistyped(column, slices.Concat(copied.names, s.undeclared)); {
+	case near == "", s.isDeclared, slices.Contains(s.beside, near) && spelling.DifferInNumber(column, near):
 		return Verdict{}
 	case s.NoValues:
 		return Verdict{Proof: emptyColumn, Hint: "a similar field exists"}
@@ -358,6 +357,10 @@ func (s *search) written(m *jq.Mention, step int, name string) string {
 	return m.WrittenUpTo(step-1) + jq.FieldSuffix(name)
 }
 
+func lettersOf(text string) string {
+	return strings.NewReplacer("_", "", "-", "", " ", "").Replace(strings.ToLower(text))
+}
+
 func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) {
 	if m.Value == "" || s.isDeclared || s.occurs[valueAsJSON(m)] || matchesAny(m, texts) {
 		return
@@ -367,7 +370,8 @@ func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) 
 	}
 	beside := s.comparedWith(m)
 	near := spelling.Mistyped(m.Value, slices.DeleteFunc(texts, func(text string) bool { return slices.Contains(beside, text) }))
-	if near == "" {
+	replacesTwo := spelling.Edits(1, lettersOf(m.Value), lettersOf(near)) > 1 && len(m.Value) == len(near)
+	if near == "" || replacesTwo { // Intranet is no slip for Internet
 		return
 	}
 	word, hint := fmt.Sprintf("%q", m.Value), fmt.Sprintf("did you mean %q?", near)

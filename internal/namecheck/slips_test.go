@@ -105,6 +105,7 @@ func TestSlipsInConstraints(t *testing.T) {
 		{"fail", `($event.data.amounts // 0) >= 0 and ($event.data | has("line")) and $event.data.kinds == null`, ""},
 		{"fail", `$event.data.amounts == $event.data.amount`, ""},
 		{"ignore", `$event.type != "PartlyDebited"`, ""},
+		{"ignore", `$event.data.kind != "transfix"`, ""},
 		{"merge", `.frozen != true and .status != "closed"`, ""},
 	} {
 		fold := parseFold(t, fmt.Sprintf("%s  \"*\": %s\nconstraints:\n  c: %q\n", purse, c.others, c.constraint))

@@ -119,7 +119,7 @@ func (d *Declared) Check(t Type) Verdict {
 // differsInMeaning reports whether a new type is a likelier explanation than a slip for another. PartlyPaid is
 // new beside Paid, while OrderPaid in the category order is not. A schema for ItemsAdded is new beside ItemAdded.
 func (t *Type) differsInMeaning(other string) bool {
-	if !t.MayBeNew || len(ListedIn(t.Name)) > 1 || strings.ContainsAny(t.Name, Wildcards) {
+	if !t.MayBeNew || slices.Contains(ListedIn(t.Name), other) || strings.ContainsAny(t.Name, Wildcards) {
 		return false
 	}
 	name, other, isPlural := strings.ToLower(t.Name), strings.ToLower(other), spelling.DifferInNumber(t.Name, other)

@@ -66,10 +66,16 @@ func distance(x, y string, a, b []rune) int {
 			d = edits
 		}
 	}
-	if d < farApart && slices.ContainsFunc(b, unicode.IsDigit) && withoutNumbers(a) == withoutNumbers(b) { // line1 and line2, or Paid and PaidV2
+	if d < farApart && slices.ContainsFunc(b, unicode.IsDigit) && differInNumbers(a, b) {
 		return farApart
 	}
 	return d
+}
+
+// differInNumbers holds for line1 and line2, for Paid and PaidV2, and for T20PrintY and T21PrintZ.
+func differInNumbers(a, b []rune) bool {
+	first, second := numbers.FindAllString(string(a), -1), numbers.FindAllString(string(b), -1)
+	return withoutNumbers(a) == withoutNumbers(b) || first != nil && second != nil && !slices.Equal(first, second)
 }
 
 func isLetterOrDigit(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }

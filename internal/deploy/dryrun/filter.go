@@ -192,7 +192,7 @@ func (n *Names) hintAtCategory(ctx context.Context, f *Filter, category, rest st
 // orDeclare adds to a hint at a similar name how to say that a type, or its category, is new.
 func (f *Filter) orDeclare(v namecheck.Verdict, typ string, categories []string) namecheck.Verdict {
 	switch {
-	case f.OfCondition || !strings.HasPrefix(v.Hint, "did you mean"):
+	case f.OfCondition || strings.ContainsAny(typ, namecheck.Wildcards+","):
 		return v
 	case f.ofSchema:
 		return v.OrDeclare("let it be schema: true until its first event is stored")
