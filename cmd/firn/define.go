@@ -127,7 +127,6 @@ func (s *session) storeDefinition(d *definitionChange, p *deploy.Preview) error 
 }
 
 func (s *session) defined(d *firn.Definition) error {
-	defer s.noteBinary(d)
 	return s.print.Object(
 		output.Text("class", d.Class.String()), output.Text("name", d.Name), output.Number("version", d.Version),
 		output.Number("position", d.Position), output.Time("time", d.Time), output.Deleted(len(d.Source) == 0),

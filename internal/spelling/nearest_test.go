@@ -4,10 +4,10 @@ import "testing"
 
 func TestNearest(t *testing.T) {
 	names := []string{"Paid", "OrderPlaced", "Locked", "line1", "unit_price", "x", "Größe"}
-	names = append(names, "AccountDebited", "Created", "amount", "UserInvited", "updated_at", "T20 Print Y")
+	names = append(names, "AccountDebited", "Created", "amount", "UserInvited", "updated_at", "T20 Print YY")
 	for name, want := range map[string]string{
 		"AccountDebitted": "AccountDebited", "AccountDeleted": "", "Credited": "", "count": "", "Paidd": "Paid",
-		"T21 Print Z": "", "T20 Pritn Y": "T20 Print Y", "UserUninvited": "", "OrderPlacedV2": "", "updated_by": "", "updated_ta": "updated_at",
+		"T21 Print YZ": "", "T20 Pritn YY": "T20 Print YY", "UserUninvited": "", "OrderPlacedV2": "", "updated_by": "", "updated_ta": "updated_at",
 		"Paied": "Paid", "paid": "Paid", "Piad": "Paid", "Placed": "OrderPlaced", "order.placed": "OrderPlaced", "unitPrice": "unit_price", "größe": "Größe",
 		"Paid": "", "Unlocked": "", "line2": "", "y": "", "Sent": "", "": "", "*": "",
 	} {

@@ -113,7 +113,7 @@ func TestNoteOnAnErasureThatChangesAProtectedNumber(t *testing.T) {
 		notes            int
 	}{
 		{"permanent: true", "replace: {/amount: 0}", 1},
-		{"constraints: {covered: .n >= 0}", "data: all", 1},
+		{"constraints: {covered: .n >= 0}", "replace: {/amount: 0}", 1},
 		{"permanent: true", `replace: {/name: ""}`, 0},
 		{"permanent: false", "replace: {/amount: 0}", 0},
 	} {
