@@ -147,6 +147,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 		f.Text = "its progress is permanently deleted"
 	case c.Action == Delete:
 		f = deletedGroup(&info)
+		f.Harmful = f.Total > 0 // else only what was asked for is lost
 	case isHidden && !includes(next, &c.before.group):
 		f.Kind, f.Text = dryrun.Unchecked, "the new filter may drop unhandled events, and this user may not see whether there are any"
 	default:

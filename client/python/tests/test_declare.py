@@ -35,7 +35,8 @@ def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
 
         file.write_text("{view: pay, absent: true}\n---\n{group: mail, absent: true}\n")
         address = f"--addr=127.0.0.1:{(urlsplit(url).port or 0) - 20}"
-        run([binary(), "apply", str(tmp_path), "--yes", address], check=True, capture_output=True)
+        accept = "--accept=progress:group/mail:progress-permanently-deleted"
+        run([binary(), "apply", str(tmp_path), accept, address], check=True, capture_output=True)
         assert restart() == 2
         with pytest.raises(NotFoundError):
             db.sql("SELECT * FROM pay")

@@ -37,7 +37,8 @@ test("what firn apply has set or deleted is left alone", async () => {
 
   save({ view: "pay", absent: true }, { group: "mail", absent: true });
   const addr = `--addr=127.0.0.1:${Number(new URL(String(addresses[0])).port) - 20}`;
-  execFileSync(process.env.FIRN_BIN ?? "firn", ["apply", definitions, "--yes", addr]);
+  const accept = "--accept=progress:group/mail:progress-permanently-deleted";
+  execFileSync(process.env.FIRN_BIN ?? "firn", ["apply", definitions, accept, addr]);
   await restart(2);
   await assert.rejects(firn.sql("SELECT * FROM pay"), NotFoundError);
 });
