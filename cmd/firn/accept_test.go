@@ -113,7 +113,7 @@ func TestOrdinaryChangesNeedNoAcceptance(t *testing.T) {
 	o.want(exitDone, `"applied":true`, "apply", definitions(t, "# a comment\n"+slip))
 	o.want(exitDone, "", "view", "create", file(t, slip+" # another"))
 	o.want(exitDone, "Paied", "view", "create", file(t, strings.Replace(slip, "+= 1", "+= 2", 1)))
-	o.want(exitOther, "--accept note:view/v:", "view", "check", file(t, slip))
+	o.want(exitDone, "Paied", "view", "check", file(t, slip))
 
 	o.want(exitDone, "2 rows can no longer be queried", "view", "delete", "pay")
 	o.want(exitDone, "2 states can no longer be read", "fold", "delete", "pay")

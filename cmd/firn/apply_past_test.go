@@ -209,7 +209,8 @@ func TestAProtectionThatStaysNeedsNoConsent(t *testing.T) {
 			t.Errorf("%s: got %q, want %q: %+v", name, names, c.want, plan.Findings)
 		}
 	}
-	o.want(exitDone, `"applied":true`, "apply", definitions(t, inCents...), "--accept", lost+"changes-rule-Debited,"+lost+"event-type-Debited-upcast-differently")
+	o.want(exitDone, `"applied":true`, "apply", definitions(t, inCents...), "--accept", lost+"changes-rule-Debited,"+lost+"event-type-Debited-upcast-differently",
+		"--accept", "note:fold/purse:newest-event-type-Debited-refused-if-appended-today")
 	o.want(exitDone, `"version":3`, "fold", "create", file(t, strings.Replace(inCents[0], "Fined:", "Refunded: .balance += 1, Fined:", 1)))
 }
 

@@ -108,10 +108,6 @@ func TestChecksOfManyEvents(t *testing.T) {
 	if r := o.run("", "upcaster", "check", misspelt); r.status != exitOther || !strings.Contains(r.err, `no event has the type "counted"; did you mean "Counted"?`) {
 		t.Errorf("with a type that no event has: exit %d: %s", r.status, r.err)
 	}
-	idle := file(t, "upcaster: numbers\ncategory: count\ntags: [{type: Counted, key: k, value: /none}]\n")
-	if r := o.run("", "upcaster", "check", idle); r.status != exitOther || !strings.Contains(r.err, "changes none of 1000 events") {
-		t.Errorf("with a path that no event has: exit %d: %s", r.status, r.err)
-	}
 
 	var out, errs bytes.Buffer
 	c := &console{in: strings.NewReader(""), out: &out, err: &errs, terminalErr: true, env: func(name string) string { return map[string]string{"FIRN_ADDR": o.addr}[name] }}

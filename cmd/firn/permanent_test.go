@@ -49,7 +49,7 @@ func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
 	o.want(0, "did not check the constraints or permanence of the fold account", "import", debit, "--dry-run")
 
 	o.want(0, "", "append", "account-1", "--type", "T", "--tag", "p:1", "--data", `{"n":1}`)
-	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, data: all}]}")
+	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, replace: {/n: 0}}]}")
 	o.want(1, "changes numbers", "upcaster", "check", rules)
 	o.want(1, "--accept note:erasing-by-rule-u-changes-numbers-states-fold-account\n", "apply", rules)
 	o.accepting("apply", rules)

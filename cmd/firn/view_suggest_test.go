@@ -153,7 +153,7 @@ func TestSuggestionsForImportedFiles(t *testing.T) {
 				run(c.later, importing...)
 			}
 			if c.upcast != "" {
-				run(fmt.Sprintf("{upcaster: %s, category: %[1]s, steps: [%s]}", category, c.upcast), "upcaster", "create", "-", "--accept", "rows:view/"+category+"s")
+				o.accepting("upcaster", "create", file(t, fmt.Sprintf("{upcaster: %s, category: %[1]s, steps: [%s]}", category, c.upcast)))
 				run(suggested.out, "view", "create", "-", "--wait")
 			}
 			answer := run("", "sql", strings.Replace(c.query, "FROM ts", "FROM "+category+"s", 1), "-o", "csv")
