@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/snapshot"
@@ -81,7 +80,7 @@ func (s upgradedStore) saveSnapshot(stream string) {
 
 func startUpgradedStore(t *testing.T) upgradedStore {
 	t.Helper()
-	s := upgradedStore{t, servertest.Spawn(t, 1, fmt.Sprint("--hold-version=", command.VersionMin)), filepath.Join(t.TempDir(), "till.yaml")}
+	s := upgradedStore{t, servertest.Spawn(t, 1, "--hold-version=7"), filepath.Join(t.TempDir(), "till.yaml")}
 	s.apply(lenientFiles).Want(t, 0)
 	for _, e := range [][3]string{
 		{"till-1", "Sold", `{"cents":100}`}, {"till-1", "Tipped", `{}`}, {"till-1", "Sold", `{"cents":1}`},
@@ -97,7 +96,7 @@ func startUpgradedStore(t *testing.T) upgradedStore {
 	s.apply(lenientFiles, "--dry-run", "--exit-code").Want(t, 0) // nothing can be moved yet
 
 	s.nodes.Stop(0)
-	s.nodes.Run(0, fmt.Sprint("--hold-version=", command.VersionNow))
+	s.nodes.Run(0, "--hold-version=8")
 	s.nodes.AwaitServing(0)
 	testenv.Await(t, "the list of lenient definitions", func() bool {
 		status := s.run("status")

@@ -20,6 +20,7 @@ const (
 	compared
 	counted // by length
 	written // into a text
+	joined  // by join, to which null is ""
 )
 
 // neededValue is a part of an expression whose value must not be null.
@@ -32,7 +33,7 @@ type neededValue struct {
 // inputGuards has the guard for each function that needs its input.
 var inputGuards = map[string]string{
 	"length/0": presentGuard, "tostring/0": presentGuard,
-	"add/0": summandsGuard, "min/0": sortableGuard, "max/0": sortableGuard, "sort/0": sortableGuard,
+	"add/0": summandsGuard, "join/1": summandsGuard, "min/0": sortableGuard, "max/0": sortableGuard, "sort/0": sortableGuard,
 }
 
 // operandFinder finds what needs a guard. It changes nothing.
@@ -72,7 +73,7 @@ func guardOperands(q *gojq.Query) bool {
 			name = "the input of " + t.Func.Name
 		}
 		call := &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: t.Func}}
-		t.Type, t.Func, t.Query = gojq.TermTypeQuery, nil, pipe(callOf(inputGuards[signature(t.Func.Name, 0)], literal(name)), call)
+		t.Type, t.Func, t.Query = gojq.TermTypeQuery, nil, pipe(callOf(inputGuards[signature(t.Func.Name, len(t.Func.Args))], literal(name)), call)
 	}
 	return len(operands)+len(f.calls) > 0
 }
@@ -198,6 +199,8 @@ func (f *operandFinder) pipe(left, right *gojq.Query) {
 		f.add(counted, nil, left)
 	case "add/0":
 		f.add(summand, nil, items...)
+	case "join/1":
+		f.add(joined, nil, items...)
 	case "min/0", "max/0", "sort/0":
 		f.add(compared, nil, items...)
 	}

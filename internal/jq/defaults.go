@@ -46,6 +46,8 @@ func (o neededValue) takesForNull(constant string) bool {
 	switch o.use {
 	case summand, counted:
 		return isEmpty
+	case joined:
+		return constant == `""`
 	case factor:
 		return isEmpty || err == nil
 	case compared:
