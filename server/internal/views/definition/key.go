@@ -44,6 +44,23 @@ func (d *Definition) compile(r *strictyaml.Reader, n *strictyaml.Node, field str
 	return program.ForColumns(jq.Columns{}, d.Inherited)
 }
 
+// routingPrograms returns the programs that decide into which rows an event goes.
+func (d *Definition) routingPrograms() (all []*jq.Program) {
+	if d.key != nil {
+		all = append(all, d.key)
+	}
+	if d.each != nil {
+		all = append(all, d.each)
+	}
+	if d.replace != nil {
+		all = append(all, d.replace)
+	}
+	if d.memory != nil {
+		all = append(all, d.memory.Programs()...)
+	}
+	return all
+}
+
 // routing returns all that decides this, for the id of a build.
 func (d *Definition) routing() string {
 	if d.key == nil {
