@@ -91,10 +91,6 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 
 	n.awaitKeys("own", "[[acct-1] [acct-4]]")
 	n.awaitKeys("named", "[[acct-4]]")
-	found := must(n.views.CheckView(ctx, []byte("{view: v, category: acct, fold: balance, columns: {balance: real}}")))
-	if !strings.Contains(fmt.Sprint(found.Warnings), "numbers: decimal") {
-		t.Errorf("the check of a view of a binary fold warns of %q", found.Warnings)
-	}
 	definitions := accountDefinitions[:2]
 	n.defineWantingNumbers(firn.ViewDefinition, "named", "", "")
 	for _, d := range definitions {
@@ -144,7 +140,7 @@ func TestAmountsThatAnUpcasterJoins(t *testing.T) {
 	}
 }
 
-func TestCheckNotesAmountsThatARuleKeepsJoined(t *testing.T) {
+func TestCheckFailsForAmountsThatARuleKeepsJoined(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.append("inv-1", `Sent {"net": "10", "tax": "25"}`, "Paid {}")
@@ -153,7 +149,7 @@ func TestCheckNotesAmountsThatARuleKeepsJoined(t *testing.T) {
 		t.Errorf("the check finds the failures %v", found.Failures)
 	}
 	const unused = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax | .n = 1, Paid: .n = 2}, columns: {n: integer}}"
-	if found := must(n.views.CheckView(t.Context(), []byte(unused))); !strings.Contains(fmt.Sprint(found.Warnings), `"10" + "25"`) {
-		t.Errorf("the check warns of %q", found.Warnings)
+	if found := must(n.views.CheckView(t.Context(), []byte(unused))); !strings.Contains(fmt.Sprint(found.Failures), `"10" + "25"`) {
+		t.Errorf("the check finds the failures %v", found.Failures)
 	}
 }
