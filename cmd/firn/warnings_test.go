@@ -327,7 +327,7 @@ func TestCorrectWorkHasNoNote(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"{fold: f, category: order, permanent: true, initial: {n: 0}, on: {Paid: .n += 1}, constraints: {some: {types: [Paid], check: $event.data.amount > 0}}}": "the newest event of the type Paid would be refused",
-		fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/ntoe: x}}"):                                                                              "did you mean /note?",
+		fmt.Sprintf(tagged, "{type: Placed, subject: order, replace: {/ntoe: x}}"):                                                                               "did you mean /note?",
 	} {
 		if notes := likelyMistakes(t, o, text); len(notes) != 1 || !strings.Contains(notes[0], want) {
 			t.Errorf("%s: %q", text, notes)

@@ -5,7 +5,6 @@ package views_test
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
