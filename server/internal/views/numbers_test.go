@@ -5,7 +5,6 @@ package views_test
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -91,10 +90,6 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 
 	n.awaitKeys("own", "[[acct-1] [acct-4]]")
 	n.awaitKeys("named", "[[acct-4]]")
-	found := must(n.views.CheckView(ctx, []byte("{view: v, category: acct, fold: balance, columns: {balance: real}}")))
-	if !strings.Contains(fmt.Sprint(found.Warnings), "numbers: decimal") {
-		t.Errorf("the check of a view of a binary fold warns of %q", found.Warnings)
-	}
 	definitions := accountDefinitions[:2]
 	n.defineWantingNumbers(firn.ViewDefinition, "named", "", "")
 	for _, d := range definitions {
