@@ -53,6 +53,9 @@ func TestClaims(t *testing.T) {
 		{".email", `{"email":null}`, ``},
 		{".email", `{}`, ``},
 		{".email", `null`, ``},
+		{".email | casefold", `{"email":"LI@CAFE\u0301.EXAMPLE"}`, `"li@café.example"`},
+		{"[.tenant, (.email | casefold)]", `{"tenant":"t"}`, ``},
+		{"[.doctor, {at}]", `{"doctor":1,"at":"2027-03-01T10:00:00.50+01:00"}`, `[1,{"at":"2027-03-01T09:00:00.5Z"}]`},
 		{".n", `{"n":1.50e1}`, `15`},
 		{".n", `{"n":12345678901234567890123}`, `12345678901234567890123`},
 		{".n", `{"n":false}`, `false`},
@@ -85,6 +88,37 @@ func TestClaims(t *testing.T) {
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s of %s: got %v, want %s (%v)", c.expression, c.state, got, c.want, err)
 		}
+	}
+}
+
+func TestClaimsAreEqualAsValuesAre(t *testing.T) {
+	fold, err := foldWith("unique: {u: '.[]', equal: 'select(.[0] == .[1]) | true'}")
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := []string{
+		"2027-03-01T09:00:00Z", "2027-03-01T10:00:00+01:00", "2027-03-01T09:00:00.000Z", "2027-03-01 09:00", "2027-03-01T09:00:00.000000001Z",
+		"2027-03-01", "2027-03-01T00:00:00Z", "2027-02-28T24:00:00Z", "2027-03-01T01:00:00+01:00[Europe/Zurich]", "20270301T090000Z",
+		"2027-03-01 09:00 CET", "2027-03-01T09:00:00 CET", "2027-06-01 09:00 CET", "2027-06-01 09:00", "2027.3.1", "2027-03-01T09:00:00Z ERR",
+	}
+	equalPairs := 0
+	for _, a := range texts {
+		for _, b := range texts {
+			claims, err := fold.Claims(t.Context(), fmt.Appendf(nil, "[%q,%q]", a, b))
+			if err != nil { // == is in doubt
+				continue
+			}
+			isEqual := claims.Has(snapshot.Claim{Constraint: "equal", Value: "true"})
+			if len(claims) != 2 {
+				t.Errorf("%s and %s: == gives %t, and the claims are %v", a, b, isEqual, claims)
+			}
+			if isEqual && a < b {
+				equalPairs++
+			}
+		}
+	}
+	if equalPairs < 10 {
+		t.Errorf("only %d pairs are equal", equalPairs)
 	}
 }
 

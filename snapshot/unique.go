@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn/internal/encoding/decimal"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/jq"
 )
 
@@ -19,6 +21,7 @@ const ClaimsMax = 1000
 type Claim struct {
 	Constraint string
 	Value      string // JSON, in which equal values have equal text
+	HasTime    bool   // Value has a timestamp, of which a lenient fold takes the text instead of the instant
 }
 
 func compareClaims(a, b Claim) int {
@@ -60,7 +63,10 @@ func (d *Declared) Claims(ctx context.Context, state []byte) (all Claims, refuse
 		}
 		for _, v := range values {
 			if !lacksPart(v) {
-				all = append(all, Claim{c.Name, string(jq.Encode(canonical(v)))})
+				claim := Claim{Constraint: c.Name}
+				text := jq.Encode(d.canonical(v, &claim.HasTime))
+				claim.Value = string(text)
+				all = append(all, claim)
 			}
 		}
 	}
@@ -104,9 +110,18 @@ func lacksPart(value any) bool {
 	return value == nil
 }
 
-// canonical returns a copy in which 1.0 and 1e0 are written as 1.
-func canonical(value any) any {
+// canonical returns a copy in which 1.0 and 1e0 are written as 1, and timestamps in UTC. So
+// values have the same text if == takes them for equal. It sets hasTime if it meets a timestamp.
+func (d *Declared) canonical(value any, hasTime *bool) any {
 	switch value := value.(type) {
+	case string:
+		if written, isTime := times.ScanWritten(value); isTime && !d.Lenient() {
+			*hasTime = true
+			if written.ZoneName != "" { // rules do not know its offset
+				return written.Wall.Format("2006-01-02T15:04:05.999999999 ") + written.ZoneName
+			}
+			return written.Instant().Format(time.RFC3339Nano)
+		}
 	case json.Number:
 		if number, exact := decimal.ParseLong(string(value)); exact {
 			return json.Number(number.String())
@@ -114,13 +129,13 @@ func canonical(value any) any {
 	case []any:
 		items := make([]any, len(value))
 		for i, item := range value {
-			items[i] = canonical(item)
+			items[i] = d.canonical(item, hasTime)
 		}
 		return items
 	case map[string]any:
 		fields := make(map[string]any, len(value))
 		for name, field := range value {
-			fields[name] = canonical(field)
+			fields[name] = d.canonical(field, hasTime)
 		}
 		return fields
 	}

@@ -23,8 +23,9 @@ A fold's arithmetic is exact for decimals of up to 100 digits, unless firn fold 
 shows that the fold uses binary numbers.
 
 With --occurred, a timestamp in --at refers to when events occurred instead of when they
-were recorded. The result is what was true at that time, including corrections that were
-recorded later. See firn docs guides/time-travel#back-dated-events.`
+were recorded. The events are applied in the order in which they occurred, so the result
+is what was true at that time, including corrections that were recorded later. See
+firn docs guides/time-travel#back-dated-events.`
 	cmd.Example = `  firn state order-42
   firn state order-42 --at 2026-03-01
   firn state order-42 --at 5 --fold merge`

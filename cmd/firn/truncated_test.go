@@ -21,18 +21,16 @@ func TestPastOfTruncatedStream(t *testing.T) {
 		o.await(`"revision":199`, "snapshot", "list", stream)
 	}
 	finds := func(stream string, revision int) {
-		for _, scan := range []string{"--scan=true", "--scan=false"} {
-			bisect := []string{"bisect", stream, "--where", fmt.Sprint(".n > ", revision), scan}
-			o.want(exitDone, fmt.Sprintf(`"found":true,"revision":%d,`, revision), bisect...)
-			o.want(exitDone, fmt.Sprintf(`"had":{"big":true,"n":%d}`, revision), bisect...)
-		}
+		bisect := []string{"bisect", stream, "--where", fmt.Sprint(".n > ", revision)}
+		o.want(exitDone, fmt.Sprintf(`"found":true,"revision":%d,`, revision), bisect...)
+		o.want(exitDone, fmt.Sprintf(`"had":{"big":true,"n":%d}`, revision), bisect...)
 	}
 
 	fill("a-1", 250)
 	o.want(exitDone, "", "verify")
 	o.want(exitDone, "", "truncate", "a-1", "--before", "89", "--yes")
 	finds("a-1", 240)
-	o.want(exitDone, `"exact":false,"loads":1,"skipped":10`, "bisect", "a-1", "--where", ".n == 5", "--scan")
+	o.want(exitDone, `"exact":false,"skipped":10`, "bisect", "a-1", "--where", ".n == 5")
 	o.want(exitDone, `"value":true,"revision":null`, "blame", "a-1", "/big")
 	log := o.run("", "log", "a-1", "-p")
 	lines := strings.Split(strings.TrimSpace(log.out), "\n")
@@ -49,12 +47,10 @@ func TestPastOfTruncatedStream(t *testing.T) {
 
 	fill("a-2", 200)
 	o.want(exitDone, "", "truncate", "a-2", "--before", "150", "--yes")
-	for _, scan := range []string{"--scan=true", "--scan=false"} {
-		o.want(exitDone, "already holds at revision 199", "bisect", "a-2", "--where", ".n == 200", scan)
-	}
+	o.want(exitDone, "already holds at revision 199", "bisect", "a-2", "--where", ".n == 200")
 
 	fill("a-3", 250)
 	o.want(exitDone, "", "truncate", "a-3", "--before", "200", "--yes")
 	o.want(exitDone, "already holds at revision 200", "bisect", "a-3", "--where", ".n >= 5")
-	o.want(exitDone, "any visible event of the stream", "bisect", "a-3", "--where", ".n == 5", "--scan")
+	o.want(exitDone, "any visible event of the stream", "bisect", "a-3", "--where", ".n == 5")
 }

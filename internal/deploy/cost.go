@@ -8,21 +8,30 @@ import (
 	"github.com/firndb/firn/internal/jq"
 )
 
-// CheckCost refuses a new definition whose jq expressions would take too long to compile, or would be
-// misread. It leaves all other faults to the definition's parser, which cannot be interrupted.
+// CheckCost refuses a new definition whose jq expressions would take too long to compile, would be
+// misread, or take an assignment as a condition. It leaves all other faults to the definition's parser,
+// which cannot be interrupted.
 func CheckCost(text []byte) error {
-	if root, _ := strictyaml.Document(text, "definition"); root != nil {
-		return checkExpressions(root, new(jq.Cost))
+	root, _ := strictyaml.Document(text, "definition")
+	if root == nil {
+		return nil
 	}
-	return nil
+	for i := 0; i+1 < len(root.Content); i += 2 {
+		if key := root.Content[i].Value; key == "constraints" || key == "replace" {
+			if err := checkExpressions(root.Content[i+1], jq.CheckCondition); err != nil {
+				return err
+			}
+		}
+	}
+	return checkExpressions(root, new(jq.Cost).Add)
 }
 
-func checkExpressions(n *strictyaml.Node, cost *jq.Cost) error {
-	if err, refused := errors.AsType[*firn.Error](cost.Add(n.Value)); refused {
+func checkExpressions(n *strictyaml.Node, check func(text string) error) error {
+	if err, refused := errors.AsType[*firn.Error](check(n.Value)); refused {
 		return firn.Errorf(err.Kind, "line %d: %v", n.Line, err)
 	}
 	for _, part := range n.Content {
-		if err := checkExpressions(part, cost); err != nil {
+		if err := checkExpressions(part, check); err != nil {
 			return err
 		}
 	}

@@ -118,3 +118,18 @@ func FuzzDefinition(f *testing.F) {
 		}
 	})
 }
+
+func TestAssignmentsAreRefusedAsConditions(t *testing.T) {
+	for text, isRefused := range map[string]bool{
+		foldHead + "on: {}\nconstraints: {paid: '.status = 1'}":                            true,
+		foldHead + "on: {}\nconstraints: {paid: {types: [A], check: '.status = 1'}}":       true,
+		foldHead + "on: {A: 'if .status = 1 then .n = 1 end'}":                             true,
+		"view: v\nreplace: '$event.type = \"Set\"'":                                        true,
+		"upcaster: u\nsteps: [{type: A, from: 1, to: 2, jq: 'select(.a = 1)'}]":            true,
+		foldHead + "on: {replace: .a = 1, constraints: .b = 1}\nconstraints: {c: .a == 1}": false,
+	} {
+		if err := deploy.CheckCost([]byte(text)); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "use ==") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}

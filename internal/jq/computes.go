@@ -14,7 +14,8 @@ import (
 // copying are the functions that neither compute with their operands nor compare them.
 var copying = strings.Fields(`empty error not select type has in del pick map map_values keys to_entries from_entries with_entries
 	first last any all arrays objects iterables booleans numbers strings nulls values scalars tostring tojson
-	startswith endswith ltrimstr rtrimstr trimstr ltrim rtrim trim ascii_downcase ascii_upcase split test join length reverse flatten`)
+	startswith endswith ltrimstr rtrimstr trimstr ltrim rtrim trim ascii_downcase ascii_upcase split test join length reverse flatten
+	casefold lower upper nfc nfd nfkc nfkd`)
 
 func operatorComputes(q *gojq.Query) bool {
 	switch q.Op {

@@ -18,16 +18,19 @@ const (
 // Cost counts the work of compiling new expressions, such as those of one definition.
 type Cost int
 
-// Add counts an expression, and refuses it if the sum is too high, or if gojq would misread a key in it.
-// A text that is no expression passes.
+// Add counts an expression, and refuses it if the sum is too high, if gojq would misread a key in it,
+// or if it takes an assignment as a condition. A text that is no expression passes.
 func (c *Cost) Add(text string) error {
-	if len(text) < cheapBytes && !strings.Contains(text, "?") || len(text) > ExpressionBytes {
+	if len(text) < cheapBytes && !strings.ContainsAny(text, "?=") || len(text) > ExpressionBytes {
 		return nil
 	}
-	r := rewriter{conversions: newConversions(), uses: map[string]bool{}}
+	r := rewriter{decimal: true, conversions: newConversions(), uses: map[string]bool{}}
 	isExpression := false
 	if query, err := gojq.Parse(text); err == nil {
 		isExpression = r.program(query) == nil
+	}
+	if isExpression && r.assigns != nil {
+		return r.assigns
 	}
 	if isExpression && r.misreadsKey {
 		return firn.Errorf(firn.ErrInvalid, "the jq library would look for the key of `.a[.key]?` inside .a; write `.key as $key | .a[$key]?`")
@@ -39,12 +42,4 @@ func (c *Cost) Add(text string) error {
 		return firn.Errorf(firn.ErrTooLarge, "the jq has too many operators or interpolations in a row. For a sum, use [a, b, …] | add")
 	}
 	return nil
-}
-
-// CompileNew is [Compile] for a caller's expression that is not stored.
-func CompileNew(text string, variables ...string) (*Program, error) {
-	if err := new(Cost).Add(text); err != nil {
-		return nil, err
-	}
-	return Compile(text, variables...)
 }

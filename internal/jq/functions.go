@@ -36,7 +36,8 @@ var functions = table(map[string]string{
 	elsewhere: `path/1 getpath/1 setpath/2 delpaths/1 del/1 pick/1 paths/0 paths/1 map/1 map_values/1 recurse/0 add/0 add/1 join/1
 		any/0 any/1 all/0 all/1 IN/1 IN/2 nth/1 to_entries/0 from_entries/0 with_entries/1 walk/1 transpose/0 combinations/0 combinations/1
 		sort_by/1 group_by/1 unique_by/1 min_by/1 max_by/1 bsearch/1 contains/1 inside/1 indices/1 index/1 rindex/1 fromjson/0 strftime/1 strptime/1
-		match/1 match/2 test/1 test/2 capture/1 capture/2 scan/1 scan/2 splits/1 splits/2 split/2 sub/2 sub/3 gsub/2 gsub/3`,
+		match/1 match/2 test/1 test/2 capture/1 capture/2 scan/1 scan/2 splits/1 splits/2 split/2 sub/2 sub/3 gsub/2 gsub/3
+		casefold/0 lower/0 upper/0 nfc/0 nfd/0 nfkc/0 nfkd/0`,
 })
 
 // withDecimals overrides functions in a program with decimal numbers.

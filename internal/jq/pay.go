@@ -78,6 +78,7 @@ func (m *machine) functions() []gojq.CompilerOption {
 	}
 	all = append(all, m.updates()...)
 	all = append(all, m.matches()...)
+	all = append(all, m.unicodeOptions()...)
 	add("__plain", 2, 2, func(_ any, args []any) any { return m.plain(args[0], args[1]) })
 	add("__merged", 2, 2, func(_ any, args []any) any { return m.merged(args[0], args[1], 0) })
 	return all

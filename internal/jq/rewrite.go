@@ -38,6 +38,7 @@ type rewriter struct {
 	chain       int // operators around the part being rewritten
 	cost        Cost
 	misreadsKey bool
+	assigns     error             // of the first assignment that is used as a condition
 	reach       map[string]*Reach // of the program's variables
 	named       map[string]*Reach // likewise; see Program.Named
 	inPath      bool              // the part being rewritten may be evaluated as a path
@@ -115,6 +116,9 @@ func (r *rewriter) query(q *gojq.Query) error {
 		if err := r.def(def); err != nil {
 			return err
 		}
+	}
+	if r.assigns == nil {
+		r.assigns = checkNoAssignment(conditionsOf(q)...)
 	}
 	if q.Term != nil {
 		return r.term(&q.Term)

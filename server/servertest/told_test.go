@@ -190,8 +190,7 @@ func (s *told) check(t testing.TB, db firn.History, r *rand.Rand, c firn.Consist
 		}
 	}
 
-	// The condition is that there are so many fields, which a scan must find
-	// first, and a search somewhere where it comes to hold.
+	// The condition is that there are so many fields.
 	most := len(fields(s.state(r.IntN(n) + 1)))
 	holds := func(i int) bool { return len(fields(s.state(i))) >= most }
 	first := 1
@@ -199,20 +198,15 @@ func (s *told) check(t testing.TB, db firn.History, r *rand.Rand, c firn.Consist
 		first++
 	}
 	where := fmt.Sprintf("[paths(type != \"object\" and type != \"array\" or length == 0)] | length >= %d", most)
-	for _, scan := range []bool{true, false} {
-		found, err := db.Bisect(t.Context(), firn.BisectQuery{StateQuery: asked, Where: where, Scan: scan})
-		if err != nil {
-			t.Fatalf("%s at %v, %s: %v", s.stream, p, where, err)
-		}
-		if scan && (found.Found != holds(first) || found.Found && found.Event.Revision != s.events[first-1].Revision) || found.AtEnd != holds(n) || found.Exact != scan {
-			t.Fatalf("%s at %v, %s: %+v; it first holds after revision %d", s.stream, p, where, found, s.events[first-1].Revision)
-		}
-		if found.Found {
-			i := int(found.Event.Revision) + 1
-			if !holds(i) || i > 1 && holds(i-1) || !reflect.DeepEqual(parsed(t, found.HasState), s.state(i)) {
-				t.Fatalf("%s at %v, %s: found %+v", s.stream, p, where, found)
-			}
-		}
+	found, err := db.Bisect(t.Context(), firn.BisectQuery{StateQuery: asked, Where: where})
+	if err != nil {
+		t.Fatalf("%s at %v, %s: %v", s.stream, p, where, err)
+	}
+	if found.Found != holds(first) || found.AtEnd != holds(n) || !found.Exact {
+		t.Fatalf("%s at %v, %s: %+v; it first holds after revision %d", s.stream, p, where, found, s.events[first-1].Revision)
+	}
+	if found.Found && (found.Event.Revision != s.events[first-1].Revision || !reflect.DeepEqual(parsed(t, found.HasState), s.state(first))) {
+		t.Fatalf("%s at %v, %s: found %+v", s.stream, p, where, found)
 	}
 }
 

@@ -146,6 +146,46 @@ func TestUniqueFollowsDefinitions(t *testing.T) {
 	c.wantHolder("z", "member-6")
 }
 
+func TestEqualLettersAndInstantsAreOneValue(t *testing.T) {
+	c := newClub(t, 1, memberRules+"unique: {email: .email | casefold}")
+	c.accepts(addressOf("member-1", "li@café.example"), addressOf("member-2", "jörg@müller.de"), visitOf("member-3"))
+	c.wantHolder("LI@CAFÉ.EXAMPLE", "member-1")
+	c.wantHolder("li@cafe\u0301.example", "member-1")
+	c.wantHolder("JÖRG@MÜLLER.DE", "member-2")
+
+	c.weaken(firn.FoldDefinition, "member", memberRules+"unique: {email: '[.email]'}")
+	c.accepts(addressOf("member-3", "2027-03-01T09:00:00Z"))
+	c.wantHolder("2027-03-01T10:00:00+01:00", "member-3")
+}
+
+func TestNobodyTakesTheValueOfAFailingStream(t *testing.T) {
+	c := newClub(t, 1, memberRules)
+	left := firn.To("member-1", firn.Any, firn.Draft{Type: "Left"})
+	number := firn.To("member-2", firn.Any, firn.Draft{Type: "AddressSet", Data: []byte(`{"email":5}`)})
+	c.accepts(addressOf("member-1", "a"), number, addressOf("member-3", "c"))
+	c.accepts(left)
+	const unique = "unique: {email: .email | casefold}"
+	c.weaken(firn.FoldDefinition, "member", memberRules+"  Left: fail\n"+unique)
+	c.refuses(firn.ErrProgram, `cannot compute the unique values of stream "member-1"`, addressOf("member-4", "a"))
+	c.accepts(visitOf("member-3"))
+
+	c.weaken(firn.FoldDefinition, "member", memberRules+unique)
+	c.refuses(firn.ErrProgram, `cannot compute the unique values of stream "member-2"`, addressOf("member-4", "d"))
+	c.accepts(addressOf("member-2", "b"))
+	c.accepts(addressOf("member-4", "d"))
+	c.wantHolder("a", "member-1")
+}
+
+func TestRemovalsStopNoClaims(t *testing.T) {
+	c := newClub(t, 1, memberRules+"unique: {email: .email | ascii_downcase}") // it fails without an address
+	define(t, c.Client, firn.UpcasterDefinition, "personal", `{upcaster: personal, personal: [{type: AddressSet, subject: member, replace: {/email: null}}]}`)
+	c.accepts(addressOf("member-1", "a"), addressOf("member-2", "b"))
+	c.accepts(visitOf("member-1"))
+	c.change("member-1", firn.Truncate{Before: 1})
+	succeeds(c.Erase(t.Context(), firn.EraseRequest{Subject: "member:member-2"}))(t)
+	c.accepts(addressOf("member-3", "a"), addressOf("member-4", "b"))
+}
+
 func TestUniqueIsRefusedWhileAStreamHasRetention(t *testing.T) {
 	c := newClub(t, 1, memberRules)
 	c.accepts(addressOf("member-1", "a"))

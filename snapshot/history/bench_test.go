@@ -61,8 +61,8 @@ func BenchmarkBlame(b *testing.B) {
 	})
 }
 
-// BenchmarkScanOfAGrowingState lets each event add a member.
-func BenchmarkScanOfAGrowingState(b *testing.B) {
+// BenchmarkBisectOfAGrowingState lets each event add a member.
+func BenchmarkBisectOfAGrowingState(b *testing.B) {
 	for _, n := range []int{500, 2000, 8000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			events := make([]firn.Event, n)
@@ -72,7 +72,7 @@ func BenchmarkScanOfAGrowingState(b *testing.B) {
 			p, _ := past(snapshot.Merge, events...)
 			c := condition(b, fmt.Sprintf(".items.s%d != null", n-1))
 			for b.Loop() {
-				if got, err := p.Scan(context.Background(), c); err != nil || int(got.Event.Revision) != n-1 {
+				if got, err := p.Bisect(context.Background(), c); err != nil || int(got.Event.Revision) != n-1 {
 					b.Fatal(got.Event, err)
 				}
 			}

@@ -2,126 +2,99 @@ package history
 
 import (
 	"context"
-	"math/bits"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/snapshot"
 )
 
-// Bisect finds the first event after which the condition holds, assuming that
-// it holds from then on. To notice conditions that change more than once, it
-// first checks the first and the last event and a sample between them, about as
-// many as the search itself needs. Then it does a binary search in the first
-// interval in which the condition began to hold. It loads about twice the
-// logarithm of the number of events in states.
+// Bisect finds the first event after which the condition holds. It checks every event, because a
+// binary search would miss a condition that held only for a while.
 func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
-	return p.search(ctx, func(known *Past, _ uint64) (firn.Bisected, error) { return known.bisect(ctx, c) })
+	if p.Begin >= p.End {
+		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to inspect")
+	}
+	known, err := p.anchored(ctx, p.Begin)
+	if err != nil {
+		return firn.Bisected{}, err
+	}
+	anchor := known.Begin
+	if anchor > p.Begin {
+		known.Begin--
+	}
+	b, err := known.scan(ctx, c, anchor)
+	b.Skipped = known.Begin - p.Begin
+	b.Exact = b.Skipped == 0
+	return b, err
 }
 
-func (p *Past) bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
-	var b firn.Bisected
-	holds := func(revision uint64) (bool, error) {
-		b.Loads++
-		s, err := p.Source.State(ctx, revision+1)
-		if err != nil {
-			return false, err
-		}
-		state, err := jq.Decode(s.State)
-		if err != nil {
-			return false, err
-		}
-		return c.holds(ctx, revision, state, func() (firn.Event, error) { return p.event(ctx, revision) })
-	}
-	looked, err := p.sample(holds, &b)
+// scan gets the first end whose state it may load. That is after the first event, if only the state
+// after that one is whole.
+func (p *Past) scan(ctx context.Context, c *Condition, anchor uint64) (b firn.Bisected, _ error) {
+	begin, err := p.Source.State(ctx, anchor)
 	if err != nil {
 		return b, err
 	}
-	last := len(looked) - 1
-	b.AtStart, b.AtEnd = looked[0].holds, looked[last].holds
-	first := 0 // the first look at which the condition held
-	for i, l := range looked {
-		if i > 0 && l.holds != looked[i-1].holds {
-			b.Changes++
-		}
-		if l.holds && !looked[first].holds {
-			first = i
-		}
+	state, err := p.Fold.Start(begin.State)
+	if err != nil {
+		return b, err
 	}
-	switch {
-	case b.AtStart:
-		return b, p.found(ctx, &b, p.Begin)
-	case !looked[first].holds:
-		return b, nil
-	}
-	low, high := looked[first-1].revision, looked[first].revision // at low it does not hold, at high it does
-	for high-low > 1 {
-		middle := low + (high-low)/2
-		yes, err := holds(middle)
+	next, seen := valuesOf(state), false
+	for e, err := range p.foldable(ctx, p.Begin, p.End) {
 		if err != nil {
 			return b, err
 		}
-		if yes {
-			high = middle
+		var value any
+		if uint64(e.Revision) < anchor {
+			value, err = jq.Decode(begin.State)
 		} else {
-			low = middle
+			value, err = next(ctx, &e)
 		}
+		if err != nil {
+			return b, err
+		}
+		holds, err := c.holds(ctx, value, &e)
+		if err != nil {
+			return b, err
+		}
+		if seen && holds != b.AtEnd {
+			b.Changes++
+		}
+		if holds && !b.Found {
+			b.Found, b.Event, b.AtStart = true, described(&e), !seen
+			if b.HasState, err = state.JSON(); err != nil {
+				return b, err
+			}
+		}
+		b.AtEnd, seen = holds, true
 	}
-	return b, p.found(ctx, &b, high)
+	if b.Found && !b.AtStart { // to keep the state before each event would cost a pass over it
+		before, err := p.Source.State(ctx, uint64(b.Event.Revision))
+		b.Had = before.State
+		return b, err
+	}
+	return b, nil
 }
 
-type look struct {
-	revision uint64
-	holds    bool
+// valuer is a state that can show itself to jq without being written and read again.
+// Declared folds have such.
+type valuer interface {
+	ApplyValue(ctx context.Context, e *firn.Event) (any, error)
 }
 
-// sample checks the first event, the last one, and evenly spaced ones between
-// them: as many as the number of events has binary digits.
-func (p *Past) sample(holds func(uint64) (bool, error), b *firn.Bisected) ([]look, error) {
-	n := p.End - p.Begin
-	parts := min(uint64(bits.Len64(n))+1, max(n-1, 1))
-	var looked []look
-	for i := range parts + 1 {
-		revision := p.Begin + (n-1)/parts*i + (n-1)%parts*i/parts
-		if len(looked) > 0 && looked[len(looked)-1].revision == revision {
-			continue
+// valuesOf returns a function that applies an event, and returns the state after it as jq's input.
+func valuesOf(state snapshot.State) func(context.Context, *firn.Event) (any, error) {
+	if v, ok := state.(valuer); ok {
+		return v.ApplyValue
+	}
+	return func(ctx context.Context, e *firn.Event) (any, error) {
+		if err := state.Apply(ctx, e); err != nil {
+			return nil, err
 		}
-		yes, err := holds(revision)
+		text, err := state.JSON()
 		if err != nil {
 			return nil, err
 		}
-		looked = append(looked, look{revision, yes})
+		return jq.Decode(text)
 	}
-	return looked, nil
-}
-
-// event returns the event with this revision.
-func (p *Past) event(ctx context.Context, revision uint64) (e firn.Event, err error) {
-	for e, err = range p.foldable(ctx, revision, revision+1) { // yields the event or an error
-		break
-	}
-	return e, err
-}
-
-// found fills in the result for the event with this revision.
-func (p *Past) found(ctx context.Context, b *firn.Bisected, revision uint64) error {
-	e, err := p.event(ctx, revision)
-	if err != nil {
-		return err
-	}
-	b.Found, b.Event = true, described(&e)
-	after, err := p.Source.State(ctx, revision+1)
-	if err != nil {
-		return err
-	}
-	b.HasState = after.State
-	b.Loads++
-	if revision > p.Begin {
-		before, err := p.Source.State(ctx, revision)
-		if err != nil {
-			return err
-		}
-		b.Had = before.State
-		b.Loads++
-	}
-	return nil
 }

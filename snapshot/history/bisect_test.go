@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/bits"
 	"reflect"
 	"strings"
 	"testing"
@@ -49,63 +48,54 @@ func TestBisect(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, testenv.Rounds(600, 3000)).Draw(t, "events")
 		at := rapid.IntRange(0, n).Draw(t, "at") // n: never
-		p, m := flips(n, false, at)
-		m.State(context.Background(), uint64(n)) // makes its snapshots
+		ends := at + rapid.IntRange(1, n).Draw(t, "lasts")
+		p, _ := flips(n, false, at, ends)
 		for _, c := range []*history.Condition{c, byEvent} {
-			m.loads = 0
 			got, err := p.Bisect(context.Background(), c)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got.Found != (at < n) || got.Doubtful() || got.AtStart != (at == 0) || got.AtEnd != (at < n) {
-				t.Fatalf("%+v for %d of %d", got, at, n)
+			if err != nil || got.Found != (at < n) || got.AtStart != (at == 0) || got.AtEnd != (at < n && ends >= n) {
+				t.Fatalf("%+v, %v for %d to %d of %d", got, err, at, ends, n)
 			}
 			if got.Found && (int(got.Event.Revision) != at || !strings.Contains(string(got.HasState), fmt.Sprintf(`"n":%d}`, at)) ||
 				at > 0 && !strings.Contains(string(got.Had), fmt.Sprintf(`"n":%d}`, at-1))) {
 				t.Fatalf("%s, %s, %+v for %d of %d", got.Had, got.HasState, got.Event, at, n)
 			}
-			if most := 2*bits.Len(uint(n)) + 5; got.Loads > most || m.loads > most {
-				t.Fatalf("%d loads, said to be %d, for %d events", m.loads, got.Loads, n)
-			}
-			exact, err := p.Scan(context.Background(), c)
-			exact.Exact, exact.Loads, got.Loads = false, 0, 0
-			if err != nil || !reflect.DeepEqual(exact, got) {
-				t.Fatalf("a scan says %+v, %v; a search %+v", exact, err, got)
-			}
 		}
 	})
 }
 
-// TestBisectNotices: where the condition changes more than once, in stretches that
-// the sample can see, the search says so, and a scan finds the first.
-func TestBisectNotices(t *testing.T) {
-	c := condition(t, ".on")
-	p, _ := flips(1000, false, 10, 300, 700)
-	got, err := p.Bisect(context.Background(), c)
-	if err != nil || !got.Found || !got.Doubtful() {
+func TestBisectFindsTheFirstOfSeveralChanges(t *testing.T) {
+	p, _ := flips(1000, false, 501, 502, 700)
+	got, err := p.Bisect(t.Context(), condition(t, ".on"))
+	if err != nil || !got.Found || got.Event.Revision != 501 || got.Changes != 3 || !got.AtEnd {
 		t.Errorf("%+v, %v", got, err)
 	}
-	exact, err := p.Scan(context.Background(), c)
-	if err != nil || !exact.Found || exact.Event.Revision != 10 || exact.Changes != 3 || exact.Doubtful() {
-		t.Errorf("a scan: %+v, %v", exact, err)
+}
+
+// TestBisectSeesEachState compares what a condition gets after each event with the state
+// that is loaded there. A scan keeps its own copy of the state, and changes it in place.
+func TestBisectSeesEachState(t *testing.T) {
+	ctx := context.Background()
+	var events []firn.Event
+	for i, data := range []string{
+		`{"a":{"b":1,"c":{"d":2}}}`, `{"a":{"c":{"d":null,"e":[1,{"f":null}]}}}`, ``, `{"a":5}`, `{"a":{"g":{"h":null}}}`,
+		`{"a":null,"i":1,"i":{"j":1.10}}`, `[1]`, `{"k":1}`, `null`, ``, `{"l":{}}`, `{"l":{"m":1}}`,
+	} {
+		events = append(events, event(2*i, "T", data), event(2*i+1, "Ignored", `{"no":1}`))
 	}
-	// It holds in between, and not at the end.
-	p, _ = flips(1000, false, 300, 700)
-	if got, err = p.Bisect(context.Background(), c); err != nil || !got.Found || got.Event.Revision != 300 || got.AtEnd || !got.Doubtful() {
-		t.Errorf("%+v, %v", got, err)
-	}
-	// It holds at the start, which is first whatever comes.
-	p, _ = flips(1000, true, 300, 700)
-	if got, err = p.Bisect(context.Background(), c); err != nil || !got.AtStart || got.Event.Revision != 0 || got.Doubtful() || got.Had != nil {
-		t.Errorf("%+v, %v", got, err)
-	}
-	// A change too short for the sample: only the scan finds it.
-	p, _ = flips(1000, false, 501, 502)
-	if got, err = p.Bisect(context.Background(), c); err != nil || got.Found || got.Doubtful() {
-		t.Errorf("%+v, %v", got, err)
-	}
-	if got, err = p.Scan(context.Background(), c); err != nil || !got.Found || got.Event.Revision != 501 || got.AtEnd || got.Changes != 2 {
-		t.Errorf("a scan: %+v, %v", got, err)
+	for _, rules := range []string{`{T: merge, Ignored: ignore}`, `{T: merge, Ignored: .}`} {
+		fold, err := snapshot.Parse([]byte("fold: f\ncategory: order\non: "+rules), firn.BinaryNumbers)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, m := past(fold, events...)
+		for revision := range uint64(len(events)) {
+			before, _ := m.State(ctx, revision)
+			after, _ := m.State(ctx, revision+1)
+			b, err := p.Bisect(ctx, condition(t, fmt.Sprintf("$event.revision == %d and . == %s", revision, after.State)))
+			if err != nil || !b.Found || string(b.HasState) != string(after.State) || revision > 0 && string(b.Had) != string(before.State) {
+				t.Errorf("%s, revision %d: found %v, from %s to %s (%v); want from %s to %s", rules, revision, b.Found, b.Had, b.HasState, err, before.State, after.State)
+			}
+		}
 	}
 }
 
@@ -113,19 +103,17 @@ func TestBisectFails(t *testing.T) {
 	if _, err := history.NewCondition("now > 5"); !errors.Is(err, firn.ErrInvalid) {
 		t.Errorf("%v", err)
 	}
+	if _, err := history.NewCondition(`.status = "paid"`); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "use ==") {
+		t.Errorf("an assignment: %v", err)
+	}
 	p, _ := flips(100, false, 50)
 	for expression, want := range map[string]string{".on.x": "at revision 0: ", "empty": "it gives no value", "def f: f; f": "it was ended after"} {
-		for _, search := range []func(context.Context, *history.Condition) (firn.Bisected, error){p.Bisect, p.Scan} {
-			if _, err := search(context.Background(), condition(t, expression)); !errors.Is(err, firn.ErrProgram) || !strings.Contains(err.Error(), want) {
-				t.Errorf("%s: %v", expression, err)
-			}
+		if _, err := p.Bisect(context.Background(), condition(t, expression)); !errors.Is(err, firn.ErrProgram) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", expression, err)
 		}
 	}
 	none, _ := past(snapshot.Merge)
 	if _, err := none.Bisect(context.Background(), condition(t, ".")); !errors.Is(err, firn.ErrNotFound) {
-		t.Errorf("without events: %v", err)
-	}
-	if _, err := none.Scan(context.Background(), condition(t, ".")); !errors.Is(err, firn.ErrNotFound) {
 		t.Errorf("without events: %v", err)
 	}
 }

@@ -16,7 +16,7 @@ type Condition struct{ program *jq.Program }
 
 // NewCondition compiles a condition. The error is an ErrInvalid.
 func NewCondition(expression string) (*Condition, error) {
-	program, err := jq.CompileNew(expression, "$event")
+	program, err := jq.CompileCondition(expression, "$event")
 	if err != nil {
 		return nil, err
 	}
@@ -26,25 +26,17 @@ func NewCondition(expression string) (*Condition, error) {
 // String returns the expression.
 func (c *Condition) String() string { return c.program.String() }
 
-// holds evaluates the condition. It calls event only if the expression uses
-// $event.
-func (c *Condition) holds(ctx context.Context, revision uint64, state any, event func() (firn.Event, error)) (bool, error) {
-	var value any
+// holds evaluates the condition on the state after an event.
+func (c *Condition) holds(ctx context.Context, state any, e *firn.Event) (holds bool, err error) {
+	var event any
 	if c.program.Uses("$event") {
-		e, err := event()
-		if err != nil {
-			return false, err
-		}
-		if value, err = snapshot.EventFor(c.program, &e); err != nil {
+		if event, err = snapshot.EventFor(c.program, e); err != nil {
 			return false, err
 		}
 	}
-	holds, err := c.program.Holds(ctx, state, value)
-	if err != nil {
-		if errors.Is(err, firn.ErrProgram) {
-			return false, firn.Errorf(firn.ErrProgram, "at revision %d: %v", revision, err)
-		}
-		return false, err
+	holds, err = c.program.Holds(ctx, state, event)
+	if errors.Is(err, firn.ErrProgram) {
+		return false, firn.Errorf(firn.ErrProgram, "at revision %d: %v", e.Revision, err)
 	}
-	return holds, nil
+	return holds, err
 }

@@ -1,7 +1,7 @@
 // Package history answers questions about the past of one stream: what changed
 // between two points ([Diff]), which event last changed each field
-// ([Past.Blame]), after which event a condition began to hold ([Past.Bisect],
-// [Past.Scan]), and what each event changed ([Past.Log]).
+// ([Past.Blame]), after which event a condition began to hold ([Past.Bisect]),
+// and what each event changed ([Past.Log]).
 //
 // This package may change in any release.
 //

@@ -38,9 +38,9 @@ func TestGapIsRefused(t *testing.T) {
 	for missing := range lacking(4) {
 		p := history.Past{Fold: snapshot.Merge, Source: missing, End: 3}
 		_, blamed := p.Blame(t.Context(), "")
-		_, scanned := p.Scan(t.Context(), never)
-		if want := missing < 3; errors.Is(blamed, firn.ErrConflict) != want || errors.Is(scanned, firn.ErrConflict) != want {
-			t.Errorf("without revision %d: blame %v, scan %v", missing, blamed, scanned)
+		_, bisected := p.Bisect(t.Context(), never)
+		if want := missing < 3; errors.Is(blamed, firn.ErrConflict) != want || errors.Is(bisected, firn.ErrConflict) != want {
+			t.Errorf("without revision %d: blame %v, bisect %v", missing, blamed, bisected)
 		}
 	}
 }

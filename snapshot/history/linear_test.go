@@ -48,7 +48,7 @@ func TestWorkGrowsWithTheChanges(t *testing.T) {
 		})
 		last := condition(t, fmt.Sprintf(`.items["sku-%d"] != null`, n-1))
 		scan = allocated(func() {
-			if b, err := p.Scan(ctx, last); err != nil || !b.Found || uint64(b.Event.Revision) != n-1 {
+			if b, err := p.Bisect(ctx, last); err != nil || !b.Found || uint64(b.Event.Revision) != n-1 {
 				t.Errorf("%+v, %v", b.Event, err)
 			}
 		})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -12,135 +13,116 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// reorderBytesMax limits the events that are kept in memory to see whether their order matters.
-const reorderBytesMax = 16 << 20
+// reorderedMax limits the events that are sorted in memory. Each takes 16 bytes.
+const reorderedMax = 2_000_000
 
 // occurrence is what a scan finds out about the events that had occurred by a time.
 type occurrence struct {
-	prefixEnd uint64 // all visible events before this revision had occurred
-	end       uint64 // none from this revision on had; 0: none at all
-	unordered bool   // one of them was recorded after one that occurred later
-	erased    int    // events that are left out, and whose erasure may have removed an earlier time
+	by        time.Time
+	prefixEnd uint64     // all visible events before this revision had occurred
+	last      firn.Event // the last of them that was recorded
+	hasEvents bool
+	backDated int64 // the earliest time of one that was recorded after a later one; MaxInt64: none was
+	erased    int   // events that are left out, and whose erasure may have removed an earlier time
 }
 
-// Occurred folds the events that had occurred by a time, in the order in which they were recorded.
-// The warnings say why the result may differ from what was true then. If no event had occurred,
-// the result is Empty.
+// Occurred folds the events that had occurred by a time, in the order in which they occurred, and
+// those of one time by revision. The result's revision is the highest among them. The warnings say
+// why it may differ from what was true then. If no event had occurred, it is Empty.
 func (p *Past) Occurred(ctx context.Context, by time.Time) (c snapshot.Computed, warnings []string, err error) {
 	o, err := p.findOccurred(ctx, by)
 	if o.erased > 0 {
 		warnings = append(warnings, fmt.Sprintf("erased events have no occurred time, and %d of them were left out because they were recorded later", o.erased))
 	}
-	if err != nil || o.end == 0 {
+	if err != nil || !o.hasEvents {
 		return snapshot.Computed{Empty: true}, warnings, err
 	}
-	if o.end <= o.prefixEnd {
-		c, err = p.Source.State(ctx, o.end)
-	} else { // snapshots serve only up to the first event that is left out
-		c, err = p.foldFrom(ctx, o.prefixEnd, p.occurredBy(ctx, o.prefixEnd, o.end, by))
-	}
+	from, rest, err := p.sortOccurred(ctx, &o)
 	if err != nil {
 		return c, nil, err
 	}
-	if o.unordered {
-		warning, err := p.orderWarning(ctx, &o, by, &c)
-		if err != nil {
-			return c, nil, err
-		}
-		if warning != "" {
-			warnings = append(warnings, warning)
-		}
+	if c, err = p.Source.State(ctx, from); err != nil || len(rest) == 0 {
+		return c, warnings, err
 	}
-	return c, warnings, nil
+	c, err = c.Continue(ctx, p.Fold, p.inOrder(ctx, rest))
+	c.Revision, c.Position, c.Time = o.last.Revision, o.last.Position, o.last.Time
+	return c, warnings, err
 }
 
 func occurredAt(e *firn.Event) time.Time { return cmp.Or(e.Occurred, e.Time) }
 
 func (p *Past) findOccurred(ctx context.Context, by time.Time) (occurrence, error) {
-	o := occurrence{prefixEnd: p.End}
+	o := occurrence{by: by, prefixEnd: p.End, backDated: math.MaxInt64}
 	if p.Begin >= p.End {
 		return o, nil
 	}
-	var latest time.Time
+	latest := int64(math.MinInt64)
 	for e, err := range p.Source.Events(ctx, p.Begin, p.End) {
 		if err != nil {
 			return o, err
 		}
-		at := occurredAt(&e)
-		if at.After(by) {
+		if occurredAt(&e).After(by) {
 			o.prefixEnd = min(o.prefixEnd, uint64(e.Revision))
 			if e.Erased && e.Occurred.IsZero() {
 				o.erased++
 			}
 			continue
 		}
-		if o.end > 0 && at.Before(latest) {
-			o.unordered = true
-		} else {
-			latest = at
+		at := occurredAt(&e).UnixMicro()
+		if at < latest {
+			o.backDated = min(o.backDated, at)
 		}
-		o.end = uint64(e.Revision) + 1
+		o.last, o.hasEvents, latest = e, true, max(latest, at)
 	}
 	return o, nil
 }
 
-// occurredBy yields the events of a range that had occurred by a time.
-func (p *Past) occurredBy(ctx context.Context, from, end uint64, by time.Time) iter.Seq2[firn.Event, error] {
+type dated struct {
+	occurredMicros int64
+	revision       uint64
+}
+
+// sortOccurred returns the end up to which the events are in place, so that snapshots serve, and
+// the other events that had occurred, in their order.
+func (p *Past) sortOccurred(ctx context.Context, o *occurrence) (from uint64, rest []dated, _ error) {
+	end := uint64(o.last.Revision) + 1
+	if end <= o.prefixEnd && o.backDated == math.MaxInt64 {
+		return end, nil, nil
+	}
+	from = p.Begin
+	for e, err := range p.gapless(ctx, p.Begin, end) {
+		switch at := occurredAt(&e); {
+		case err != nil:
+			return 0, nil, err
+		case at.After(o.by):
+		case uint64(e.Revision) == from && at.UnixMicro() <= o.backDated:
+			from++
+		case len(rest) == reorderedMax:
+			return 0, nil, firn.Errorf(firn.ErrTooLarge, "more than %d events would have to be sorted by when they occurred; use an earlier time, or SQL", reorderedMax)
+		default:
+			rest = append(rest, dated{at.UnixMicro(), uint64(e.Revision)})
+		}
+	}
+	slices.SortFunc(rest, func(a, b dated) int {
+		return cmp.Or(cmp.Compare(a.occurredMicros, b.occurredMicros), cmp.Compare(a.revision, b.revision))
+	})
+	return from, rest, nil
+}
+
+// inOrder yields the events of a list, with one read for each run of consecutive revisions.
+func (p *Past) inOrder(ctx context.Context, list []dated) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
-		for e, err := range p.gapless(ctx, from, end) {
-			if err == nil && occurredAt(&e).After(by) {
+		for first, next := 0, 1; next <= len(list); next++ {
+			end := list[next-1].revision + 1
+			if next < len(list) && list[next].revision == end {
 				continue
 			}
-			if !yield(e, err) {
-				return
+			for e, err := range p.gapless(ctx, list[first].revision, end) {
+				if !yield(e, err) {
+					return
+				}
 			}
+			first = next
 		}
 	}
-}
-
-// foldFrom applies events, which may skip revisions, to the state before a revision.
-func (p *Past) foldFrom(ctx context.Context, from uint64, events iter.Seq2[firn.Event, error]) (snapshot.Computed, error) {
-	begin, err := p.Source.State(ctx, from)
-	if err != nil {
-		return begin, err
-	}
-	return begin.Continue(ctx, p.Fold, events)
-}
-
-// orderWarning returns "" if the events give the same state in the order in which they occurred.
-func (p *Past) orderWarning(ctx context.Context, o *occurrence, by time.Time, c *snapshot.Computed) (string, error) {
-	const prefix = "the events are applied in the order in which they were recorded; in the order in which they occurred, "
-	var events []firn.Event
-	size := 0
-	for e, err := range p.occurredBy(ctx, p.Begin, o.end, by) {
-		if err != nil {
-			return "", err
-		}
-		const overhead = 512
-		if size += len(e.Data) + len(e.Metadata) + overhead; size > reorderBytesMax {
-			return prefix + "the state may differ (there are too many to check)", nil
-		}
-		events = append(events, e)
-	}
-	slices.SortStableFunc(events, func(a, b firn.Event) int { return occurredAt(&a).Compare(occurredAt(&b)) })
-	other, err := p.foldFrom(ctx, p.Begin, func(yield func(firn.Event, error) bool) {
-		for _, e := range events {
-			if !yield(e, nil) {
-				return
-			}
-		}
-	})
-	if _, failed := snapshot.IsFoldFailure(err); failed {
-		return prefix + "the fold fails", nil
-	}
-	if err != nil {
-		return "", err
-	}
-	if other.Partial != c.Partial {
-		return prefix + "the state may differ (some were removed, so this cannot be checked)", nil
-	}
-	if patch, err := Diff(c.State, other.State); err != nil || len(patch) > 0 { // the error is that the patch is too large
-		return prefix + "the state differs", nil
-	}
-	return "", nil
 }

@@ -86,7 +86,7 @@ func (a *anchoredSource) State(ctx context.Context, end uint64) (snapshot.Comput
 	return a.replay(ctx, end)
 }
 
-// replay continues from the nearest known state, so that a whole bisection applies each event about once.
+// replay continues from the nearest known state, so that each event is applied about once.
 func (a *anchoredSource) replay(ctx context.Context, end uint64) (snapshot.Computed, error) {
 	from := a.begin
 	for known := range a.known {
@@ -101,24 +101,4 @@ func (a *anchoredSource) replay(ctx context.Context, end uint64) (snapshot.Compu
 	s.Partial = a.known[from].Partial
 	a.known[end] = s
 	return s, nil
-}
-
-// search runs a bisection or a scan on the anchored past. find also gets the first end whose state
-// it may load. That is after the first event, if only the state after that one is whole.
-func (p *Past) search(ctx context.Context, find func(known *Past, anchor uint64) (firn.Bisected, error)) (firn.Bisected, error) {
-	if p.Begin >= p.End {
-		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to inspect")
-	}
-	known, err := p.anchored(ctx, p.Begin)
-	if err != nil {
-		return firn.Bisected{}, err
-	}
-	anchor := known.Begin
-	if anchor > p.Begin {
-		known.Begin--
-	}
-	b, err := find(known, anchor)
-	b.Skipped = known.Begin - p.Begin
-	b.Exact = b.Exact && b.Skipped == 0
-	return b, err
 }

@@ -29,7 +29,7 @@ func (d distorted) State(_ context.Context, end uint64) (snapshot.Computed, erro
 	return d.state(end)
 }
 
-// A fold counts the events 10 to 99. The searches find the 51st, whatever the loads lack.
+// A fold counts the events 10 to 99. The search finds the 51st, whatever the loads lack.
 func TestSearchRestsOnOneState(t *testing.T) {
 	count := func(end uint64) snapshot.Computed {
 		return snapshot.Computed{State: fmt.Appendf(nil, `{"n":%d}`, end-10), Revision: firn.Revision(end - 1)}
@@ -65,16 +65,14 @@ func TestSearchRestsOnOneState(t *testing.T) {
 		}},
 	} {
 		p, m := past(parse(t, `{fold: count, category: order, initial: {n: 0}, on: {T: .n += 1}}`), events...)
-		for _, search := range []func(context.Context, *history.Condition) (firn.Bisected, error){p.Bisect, p.Scan} {
-			var read uint64
-			p.Begin, p.Source = 10, distorted{m, c.state, &read}
-			b, err := search(t.Context(), condition)
-			if read > 2*p.End {
-				t.Errorf("%s: %d events were read", c.name, read)
-			}
-			if err != nil || !b.Found || b.Event.Revision != 60 || string(b.Had) != `{"n":50}` || b.Skipped != c.skipped {
-				t.Errorf("%s: %+v, had %s, skipped %d, %v", c.name, b.Event, b.Had, b.Skipped, err)
-			}
+		var read uint64
+		p.Begin, p.Source = 10, distorted{m, c.state, &read}
+		b, err := p.Bisect(t.Context(), condition)
+		if read > 2*p.End {
+			t.Errorf("%s: %d events were read", c.name, read)
+		}
+		if err != nil || !b.Found || b.Event.Revision != 60 || string(b.Had) != `{"n":50}` || b.Skipped != c.skipped {
+			t.Errorf("%s: %+v, had %s, skipped %d, %v", c.name, b.Event, b.Had, b.Skipped, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ constraints:
   no-overdraft: .balance >= 0
 conserved: {money: .balance}
 unique:
-  shop-name: .shop | values | ascii_downcase
+  shop-name: .shop | casefold
 ---
 # Money enters here: a deposit counts as minus what it has brought in.
 fold: deposit

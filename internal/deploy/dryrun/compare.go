@@ -63,6 +63,8 @@ type comparison struct {
 	observed   []*observed
 	foldSums   map[string]*foldSums // by fold, once all of its streams are read
 
+	uniques map[string][]*newUnique // by fold
+
 	hiddenBefore map[string]firn.Revision // by stream: the events that only the side before has
 }
 
@@ -95,7 +97,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds, c.notePauses} {
+	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds, c.noteWeakUniques, c.notePauses} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -107,7 +109,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 }
 
 func newComparison(change *Change, o Options) (c *comparison, err error) {
-	c = &comparison{Options: o, Change: change, foldSums: map[string]*foldSums{}}
+	c = &comparison{Options: o, Change: change, foldSums: map[string]*foldSums{}, uniques: map[string][]*newUnique{}}
 	if c.before, err = newSide(change.InForce, o); err != nil {
 		return nil, err
 	}

@@ -75,9 +75,7 @@ type Bisection struct {
 	Had     json.RawMessage `json:"had,omitzero"`   // The state before the event
 	AtStart bool            `json:"at_start"`       // The condition already holds after the first event
 	AtEnd   bool            `json:"at_end"`         // The condition holds after the last event
-	// The condition changes more than once, so an earlier event may be the first match. Repeat the request with `scan`
-	Doubtful bool `json:"doubtful"`
-	Exact    bool `json:"exact"` // Every event was checked
+	Exact   bool            `json:"exact"`          // Every event was checked
 	// The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers
 	Skipped uint64 `json:"skipped,omitzero"`
 }

@@ -20,7 +20,7 @@ type dataFilter struct {
 
 func parseDataFilter(text string) (f dataFilter, err error) {
 	if strings.HasPrefix(text, ".") || strings.HasPrefix(text, "(") {
-		f.condition, err = jq.CompileNew(text)
+		f.condition, err = jq.CompileCondition(text)
 		return f, err
 	}
 	return dataFilter{text: []byte(strings.ToLower(text))}, nil

@@ -32,7 +32,6 @@ type streamView struct {
 	Timeline timeline
 	State    stateTable
 	Found    *jsonapi.Bisection
-	Scanned  bool    // the search was a scan
 	Problems []error // with what the viewer has typed
 	Commands commands
 
@@ -132,17 +131,12 @@ func (s *streamView) FoldInUse() string { return cmp.Or(s.Fold, s.Folds[0]) }
 
 func (s *streamView) folded() params { return params{"stream": s.Name, "fold": s.FoldInUse()} }
 
-// exactSearchEventsMax is the longest stream in which "Since when?" looks at
-// every event without being asked to.
-const exactSearchEventsMax = 5000
-
 // bisect moves the view to the first event after which Since holds.
 func (s *streamView) bisect(v *visit) error {
 	if s.Since == "" {
 		return nil
 	}
-	s.Scanned = v.param("scan") != "" || s.Latest.Events <= exactSearchEventsMax
-	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "scan": s.Scanned, "at": s.latestPoint(), "timeout": "1m"})
+	found, err := get[jsonapi.Bisection](v, "/v1/bisect", s.folded(), params{"where": s.Since, "at": s.latestPoint(), "timeout": "1m"})
 	if err != nil {
 		return s.note(err)
 	}

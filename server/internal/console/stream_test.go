@@ -89,7 +89,7 @@ func testLives(u user) {
 	u.write("life-2", `{"a":1}`, `{"b":1}`, `{"c":1}`)
 	change("life-2", firn.Truncate{Before: 2})
 	u.get("stream?name=life-2").has("before revision 2 were removed", "c (added)")
-	u.get("stream?name=life-2&since=.a&scan=1").has("was never true from revision 2 on")
+	u.get("stream?name=life-2&since=.a").has("was never true from revision 2 on")
 	u.get("stream?name=life-2&at=0").has("up to this point were removed")
 	change("life-2", firn.Truncate{Before: 3})
 	u.get("stream?name=life-2").has("No events are left")

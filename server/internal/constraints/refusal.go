@@ -41,6 +41,16 @@ func hasNoState(fold, stream string, cause error) *refusal {
 		"the fold %s cannot compute the state of stream %q, so its constraints cannot be checked; nothing was stored. firn state shows why", fold, stream)}}
 }
 
+// hasUnknownValues refuses a step that claims a value, because another stream may hold it.
+func hasUnknownValues(s *step, other string) *refusal {
+	naming := func(name string) *firn.Error {
+		return &firn.Error{Kind: firn.ErrProgram, Stream: s.stream.name, Message: fmt.Sprintf(
+			"the fold %s cannot compute the unique values of %s, so it cannot tell whether those for stream %q are free; nothing was stored. "+
+				"Correct the fold, or delete that stream; firn fold check shows why it fails", s.fold, name, s.stream.name)}
+	}
+	return &refusal{fold: s.fold, public: *naming("another stream"), detailed: naming(fmt.Sprintf("stream %q", other)), revealed: []string{other}}
+}
+
 // explain counts the refusals in a request's result, and gives an append the whole error.
 func (c *Checker) explain(r *request) {
 	for i, outcome := range r.result.Outcomes {

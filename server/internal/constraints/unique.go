@@ -49,6 +49,8 @@ func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, str
 		return err
 	case answer.Reservation != nil:
 		a.reservation = answer.Reservation
+	case answer.Holder != "" && answer.Taken.Claim == unique.Unknown:
+		a.refusal = hasUnknownValues(byName[answer.Taken.Stream], answer.Holder)
 	case answer.Holder != "":
 		a.refusal = refusesDuplicate(byName[answer.Taken.Stream], answer.Taken.Claim, answer.Holder)
 	case isFirst:

@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn/snapshot/history"
 )
 
-// A search loads few states, so it must not read all events of a long stream to check names.
+// The check of names reads only the last events of a long stream, so that it does not double the work.
 const (
 	bisectNamesEvents = 1000
 	bisectWarningsMax = 8

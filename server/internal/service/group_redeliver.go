@@ -82,7 +82,7 @@ func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Red
 		return nil, cmp.Or(err, noGroup(name))
 	}
 	if which.Where != "" {
-		if r.where, err = jq.CompileNew(which.Where, "$event"); err != nil {
+		if r.where, err = jq.CompileCondition(which.Where, "$event"); err != nil {
 			return nil, err
 		}
 		r.spelling = namecheck.NewChecker(&namecheck.Expression{Name: "the condition", Program: r.where, OnData: true})

@@ -98,11 +98,7 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 		if err != nil {
 			return err
 		}
-		search := p.Bisect
-		if q.Scan {
-			search = p.Scan
-		}
-		b, err = search(ctx, condition)
+		b, err = p.Bisect(ctx, condition)
 		if neverChanges := b.Changes == 0 && (b.AtStart || !b.Found); neverChanges && err == nil {
 			state.Warnings = l.misspeltIn(ctx, q.Where, p)
 		}

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -36,7 +37,7 @@ func (s *Service) newUniqueIndex(r *Replica) *unique.Index {
 				sh := m.only(p.Constrained)
 				if sh.uniqueBuild != (unique.BuildID{}) {
 					f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[p.Constrained], cores.NewSlots(1), new(record.Decoder)}
-					all = append(all, unique.Source{ID: sh.uniqueBuild, Fold: p.Constrained, Category: f.fold.Category(), Load: f.load, Compute: f.compute})
+					all = append(all, unique.Source{ID: sh.uniqueBuild, Fold: p.Constrained, Category: f.fold.Category(), Meaning: f.meaning(), Load: f.load, Compute: f.compute})
 				}
 			}
 			return all, m.statesAt
@@ -94,20 +95,38 @@ type uniqueFold struct {
 	decoder *record.Decoder
 }
 
-func (f uniqueFold) load(ctx context.Context, stream string) (snapshot.Claims, error) {
-	var state []byte
+// meaning is [unique.Source.Meaning].
+func (f uniqueFold) meaning() firn.FoldVersion {
+	if f.fold.Lenient() {
+		return firn.FoldVersion{}
+	}
+	return f.shapes.version(f.shapes.ownVersion(f.fold), f.fold.Category()+"-")
+}
+
+func (f uniqueFold) load(ctx context.Context, stream string) (claims snapshot.Claims, _ error) {
 	err := engine.RetryAfterLoss(func() error {
-		_, computed, err := f.loadAt(ctx, f.slots, f.fold.Name(), stream, firn.Point{})
-		state = computed.State
+		found, computed, err := f.loadAt(ctx, f.slots, f.fold.Name(), stream, firn.Point{})
+		if errors.Is(err, errPartialState) { // readers see the values of its remaining events
+			err = nil
+		}
+		claims, err = f.claims(ctx, computed.State, err)
+		// Appends on which the fold fails are refused. So a writer can make it fail only by a truncation or
+		// an erasure. Those free the values, as a delete does, or one writer could stop all claims.
+		if !errors.Is(err, firn.ErrProgram) || f.fold.Lenient() || found.Partial {
+			return err
+		}
+		for e, unread := range events(f.engine.Sight(f.service.options.Now()).Read(ctx, firn.Query{Stream: stream})) {
+			if unread != nil || e.Erased {
+				return cmp.Or(unread, err)
+			}
+		}
+		claims = append(claims, unique.Unknown)
 		return err
 	})
-	switch {
-	case noevents.Is(err):
+	if noevents.Is(err) {
 		return nil, nil
-	case errors.Is(err, errPartialState): // readers see the values of its remaining events
-		err = nil
 	}
-	return f.claims(ctx, state, err)
+	return claims, err
 }
 
 func (f uniqueFold) compute(ctx context.Context, stored []record.Stored) (snapshot.Claims, error) {

@@ -28,17 +28,25 @@ const (
 	saveAfter   = 10_000 // positions without a change in the category
 )
 
-const failedStreams = "unique values of a stream cannot be computed, so other streams may take them; firn fold check shows why"
+const failedStreams = "unique values of a stream cannot be computed; firn fold check shows why"
+
+// Unknown is held by a stream that may hold any value.
+var Unknown = snapshot.Claim{}
 
 // Source is a fold with unique constraints.
 type Source struct {
 	ID             BuildID
 	Fold, Category string
 
-	// Load returns what a stream holds now. With an ErrProgram, it lacks the values that cannot be computed.
+	// Meaning is the version of the fold with its upcasters, or zero if the fold is lenient. It can
+	// change while ID stays.
+	Meaning firn.FoldVersion
+
+	// Load returns what a stream holds now. With an ErrProgram, it lacks the values that cannot be
+	// computed, and may have [Unknown].
 	Load func(ctx context.Context, stream string) (snapshot.Claims, error)
 
-	// Compute is like Load, for a stream that has just these events.
+	// Compute is like Load, for a stream that has just these events. After an ErrProgram, Load decides.
 	Compute func(ctx context.Context, events []record.Stored) (snapshot.Claims, error)
 }
 
@@ -49,6 +57,9 @@ type progress struct {
 	Scanned  string        // the last of these streams by name
 	Complete bool          // all streams were scanned
 	Failed   uint64        // streams whose values the scan could not compute
+
+	Meaning firn.FoldVersion `json:",omitzero"` // with which the scan is done
+	Rescans bool             `json:",omitzero"` // an earlier scan, with another meaning, was complete
 
 	// The store from which the values are: its history, and its head at the last write.
 	History firn.ID
@@ -83,9 +94,17 @@ type build struct {
 type status struct {
 	salt     salt
 	position firn.Position // 0: it has not begun
-	complete bool
+	complete bool          // it has all values without timestamps
+	hasTimes bool          // it has all timestamps as instants
 	err      error
 }
+
+func (p *progress) status(err error) status {
+	return status{p.Salt, p.Position, p.Complete || p.Rescans, p.Complete && p.Meaning != firn.FoldVersion{}, err}
+}
+
+// answers reports whether the build has scanned all streams that may hold a value.
+func (s *status) answers(claim Claim) bool { return s.complete && (s.hasTimes || !claim.HasTime) }
 
 func (b *build) run(ctx context.Context) {
 	defer b.dropFollower()
@@ -94,7 +113,7 @@ func (b *build) run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		b.index.publish(b, status{b.progress.Salt, b.progress.Position, b.progress.Complete, err})
+		b.index.publish(b, b.progress.status(err))
 		switch {
 		case err != nil:
 			b.dropFollower() // it may be ahead of the progress
@@ -142,12 +161,13 @@ func (b *build) step(ctx context.Context) error {
 			return err
 		}
 		b.follower = follower
+		b.index.publish(b, b.progress.status(b.scanErr)) // a stored index answers before the next scan ends
 	}
 	for head, _ := b.index.o.Engine.Head(); b.progress.Position < head; {
 		if err := b.follow(ctx); err != nil {
 			return err
 		}
-		b.index.publish(b, status{b.progress.Salt, b.progress.Position, b.progress.Complete, b.scanErr})
+		b.index.publish(b, b.progress.status(b.scanErr))
 	}
 	if b.progress.Complete {
 		return nil
@@ -170,13 +190,17 @@ func (b *build) begin(ctx context.Context) error {
 			}
 		}
 		if stored.isFrom(e) {
+			if stored.Meaning != b.Meaning {
+				stored.Rescans = (stored.Rescans || stored.Complete) && b.Meaning != firn.FoldVersion{}
+				stored.Meaning, stored.Complete, stored.Scanned, stored.Failed = b.Meaning, false, "", 0
+			}
 			b.progress, b.saved, b.loadedAt = *stored, stored.Position, stored.Head
 			return nil
 		}
 		b.index.o.Logger.Warn("rebuilding the index of unique values", "repair", "unique-index", "fold", b.Fold, "reason", "it does not match the store's events")
 	}
 	b.index.o.Logger.Info("building the index of unique values", "fold", b.Fold)
-	var fresh progress
+	fresh := progress{Meaning: b.Meaning}
 	fresh.Position, _ = e.Head()
 	if _, err := rand.Read(fresh.Salt[:]); err != nil {
 		return err
@@ -240,7 +264,9 @@ func (b *build) scan(ctx context.Context) error {
 	if err := b.commit(next, changes); err != nil || !next.Complete {
 		return err
 	}
-	b.index.o.Logger.Info("built the index of unique values", "fold", b.Fold)
+	if !next.Rescans {
+		b.index.o.Logger.Info("built the index of unique values", "fold", b.Fold)
+	}
 	if next.Failed > 0 {
 		b.index.o.Logger.Warn(failedStreams, "fold", b.Fold, "streams", next.Failed)
 	}
@@ -257,10 +283,11 @@ func (b *build) follow(ctx context.Context) error {
 	loadedAt := b.loadedAt
 	for stream, events := range changedStreams(&batch, b.Category) {
 		var claims snapshot.Claims
-		if events == nil {
-			claims, err = b.load(ctx, stream)
-		} else {
+		if events != nil {
 			claims, err = b.Compute(ctx, events)
+		}
+		if events == nil || errors.Is(err, firn.ErrProgram) {
+			claims, err = b.load(ctx, stream)
 		}
 		if errors.Is(err, firn.ErrProgram) {
 			b.index.o.Logger.Warn(failedStreams, "fold", b.Fold, "stream", stream)

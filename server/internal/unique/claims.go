@@ -57,7 +57,7 @@ type Answer struct {
 	Reservation *Reservation
 
 	Holder string // has held the value of Taken at some time since the attempt has waited
-	Taken  Claim
+	Taken  Claim  // one of the attempt, which may have [Unknown] instead of its value
 
 	blocker *Reservation // which the attempt waits for; may be nil
 }
@@ -161,6 +161,10 @@ func (c *Claims) Reserve(a *Attempt) (Answer, error) {
 			return Answer{}, err
 		}
 		holder, err := covered[i].build.holder(&covered[i].salt, claim.Claim, a.InAppend)
+		if isFirstOfBuild := i == 0 || claim.Build != a.Claims[i-1].Build; isFirstOfBuild && holder == "" && err == nil {
+			claim.Claim = Unknown
+			holder, err = covered[i].build.holder(&covered[i].salt, Unknown, a.InAppend)
+		}
 		if holder == "" && err == nil {
 			continue
 		}
@@ -206,7 +210,7 @@ func (c *Claims) reserveInMemory(a *Attempt) (Answer, []coverage) {
 
 func (c *Claims) check(a *Attempt, claim Claim, s *status) (blocker *Reservation, isFree bool) {
 	lacksEarlierTerms := s.position < c.began && !planted.Is(planted.IndexLagsNewLeader)
-	if !s.complete || s.position < a.Changed || lacksEarlierTerms {
+	if !s.answers(claim) || s.position < a.Changed || lacksEarlierTerms {
 		return nil, false
 	}
 	p := c.pending[claim.Build]
@@ -263,7 +267,7 @@ func (c *Claims) Await(ctx context.Context, a *Attempt, answer Answer) (firn.Pos
 		}
 		return !slices.ContainsFunc(a.Claims, func(claim Claim) bool {
 			b := x.builds[claim.Build] // nil: the definitions have changed, and so will the claim
-			return b != nil && (!b.status.complete || !b.reaches(head))
+			return b != nil && (!b.status.answers(claim) || !b.reaches(head))
 		})
 	})
 	if err != nil && ctx.Err() == nil {

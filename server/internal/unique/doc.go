@@ -8,4 +8,9 @@
 // So whoever holds a value is in the build or among these reservations, and the leader accepts a claim
 // if neither has another stream. Both may still have a stream that has freed the value. So a claim that
 // finds one waits until the build has reached the head, and is refused only if it is still there.
+//
+// A stream whose values cannot be computed holds [Unknown], and all claims are refused while one does.
+//
+// When a lenient fold gets the new meaning of rules, its build stays, and scans the streams again. Only
+// values with timestamps can change, so only their claims wait for that.
 package unique

@@ -114,9 +114,14 @@ func (x *Index) reconcile(ctx context.Context, sources []Source, defined firn.Po
 	}
 	wanted := map[BuildID]*build{}
 	for _, s := range sources {
-		if wanted[s.ID] = x.builds[s.ID]; wanted[s.ID] == nil {
-			wanted[s.ID] = x.start(ctx, s)
+		b := x.builds[s.ID]
+		if b != nil && b.Meaning != s.Meaning {
+			b.stop() // before another writes its keys
 		}
+		if b == nil || b.Meaning != s.Meaning {
+			b = x.start(ctx, s)
+		}
+		wanted[s.ID] = b
 	}
 	before := x.builds
 	x.replace(x.files, wanted, 0)

@@ -36,6 +36,9 @@ type node struct {
 
 	term  atomic.Uint64
 	loads atomic.Int64
+
+	hasMoved atomic.Bool  // the fold is not lenient, and takes 5.0 for 5, as it would equal instants
+	slow     sync.RWMutex // loads wait while it is locked
 }
 
 var theBuild = BuildID{1}
@@ -57,7 +60,13 @@ func (n *node) start() {
 	source := Source{ID: theBuild, Fold: "member", Category: "member", Load: n.load, Compute: compute}
 	n.index = New(Options{
 		Engine: n.store.Engine(), Log: n, Disk: n.disk, Now: time.Now, Logger: testenv.NodeLogger(n.t),
-		Sources: func() ([]Source, firn.Position) { return []Source{source}, 1 },
+		Sources: func() ([]Source, firn.Position) {
+			if moved := source; n.hasMoved.Load() {
+				moved.Meaning = firn.FoldVersion{1}
+				return []Source{moved}, 2
+			}
+			return []Source{source}, 1
+		},
 	})
 	n.claims = NewClaims(n.index)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -73,13 +82,17 @@ func claimOf(value string) snapshot.Claim { return snapshot.Claim{Constraint: "e
 
 func (n *node) load(ctx context.Context, stream string) (claims snapshot.Claims, _ error) {
 	n.loads.Add(1)
+	n.slow.RLock()
+	defer n.slow.RUnlock()
 	for e, err := range n.store.Read(ctx, firn.Query{Stream: stream}) {
 		if noevents.Is(err) {
 			return nil, nil
 		} else if err != nil {
 			return nil, err
 		}
-		claims = snapshot.Claims{claimOf(string(e.Data))}
+		if claims = (snapshot.Claims{claimOf(string(e.Data))}); n.hasMoved.Load() {
+			claims[0].Value = strings.TrimSuffix(claims[0].Value, ".0")
+		}
 	}
 	return claims, nil
 }
@@ -318,5 +331,44 @@ func TestFilesThatCannotBeOpenedAreAFailure(t *testing.T) {
 	n.wantHolder(0, "member-0")
 	if err := n.index.Failure(); err != nil {
 		t.Errorf("an index that works reports %v", err)
+	}
+}
+
+func TestAMovedFoldKeepsItsIndex(t *testing.T) {
+	n := newNode(t)
+	n.set(1, 100, 3)
+	if _, err := n.store.Append(t.Context(), firn.To("member-4", firn.Any, firn.Draft{Type: "Set", Data: []byte("5.0")})); err != nil {
+		t.Fatal(err)
+	}
+	n.start()
+	n.wantHolder(5, "")
+	timed := attemptFor(5)
+	timed.Claims[0].HasTime = true
+	wantNoAnswer := func(when string) {
+		if answer, _ := n.claims.Reserve(timed); answer.Term > 0 {
+			t.Errorf("%s, a timestamp gets %+v", when, answer)
+		}
+	}
+	wantNoAnswer("before the index has seen the move")
+
+	n.slow.Lock()
+	loads := n.loads.Load()
+	n.hasMoved.Store(true)
+	testenv.Await(t, "the second scan", func() bool { return n.loads.Load() > loads })
+	n.wantHolder(101, "member-2")
+	n.wantHolder(200, "")
+	wantNoAnswer("during the scan")
+	n.slow.Unlock()
+
+	for range 2 {
+		testenv.Await(t, "the holder of the timestamp", func() bool {
+			timed.Awaited, _ = n.claims.Await(t.Context(), timed, Answer{})
+			answer, _ := n.claims.Reserve(timed)
+			return answer.Holder == "member-4"
+		})
+		n.start()
+	}
+	if n.stop(); n.loads.Load() != loads+4 {
+		t.Errorf("%d loads for 4 streams", n.loads.Load()-loads)
 	}
 }

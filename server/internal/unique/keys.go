@@ -28,7 +28,8 @@ const (
 // BuildID is a hash of all that the values of a category's streams depend on.
 type BuildID [8]byte
 
-// IDOf returns the id for a fold. version is its own together with that of its upcasters.
+// IDOf returns the id for a fold. version is its own together with that of its upcasters, as
+// if all were lenient.
 func IDOf(fold *snapshot.Declared, version firn.FoldVersion) BuildID {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q %x %q", indexFormat, fold.Category(), version[:], fold.Unique()))
 	return BuildID(sum[:])

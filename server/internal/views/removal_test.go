@@ -89,7 +89,7 @@ func TestRemovalsStarveNothing(t *testing.T) {
 	go func() {
 		defer close(done)
 		slow := "([range(2000)] | length > 0) and .n > 990"
-		b, err := n.store.Bisect(t.Context(), firn.BisectQuery{StateQuery: firn.StateQuery{Stream: "acct-1"}, Where: slow, Scan: true})
+		b, err := n.store.Bisect(t.Context(), firn.BisectQuery{StateQuery: firn.StateQuery{Stream: "acct-1"}, Where: slow})
 		if err != nil || !b.Found || b.Event.Revision != 990 {
 			t.Errorf("the scan finds %+v, %v", b.Event, err)
 		}

@@ -41,7 +41,7 @@ func eventInfoOf(e *firn.EventInfo) *firn.EventInfo {
 
 // Get a stream's state, now or at a point in time.
 //
-//   - occurred {type: boolean}: Fold the events that had occurred by `at`, whenever they were recorded
+//   - occurred {type: boolean}: Fold the events that had occurred by `at`, in the order in which they occurred
 func getState(ctx context.Context, c *Call) (*jsonapi.State, error) {
 	q := c.stateQuery()
 	q.Occurred = c.Flag("occurred")
@@ -121,15 +121,14 @@ func getBlame(ctx context.Context, c *Call) (*jsonapi.Blame, error) {
 // Find the first event after which a condition on the state holds.
 //
 //   - where {required: true}: A jq expression
-//   - scan {type: boolean}: Evaluate the condition after every event instead of using binary search
 func bisect(ctx context.Context, c *Call) (*jsonapi.Bisection, error) {
-	q := firn.BisectQuery{StateQuery: c.stateQuery(), Where: c.required("where"), Scan: c.Flag("scan")}
+	q := firn.BisectQuery{StateQuery: c.stateQuery(), Where: c.required("where")}
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	b, err := c.Guard.Bisect(ctx, q)
 	return &jsonapi.Bisection{
 		At: stateOf(&b.State), Found: b.Found, Event: eventInfoOf(b.Event), State: b.HasState, Had: b.Had,
-		AtStart: b.AtStart, AtEnd: b.AtEnd, Doubtful: b.Doubtful(), Exact: b.Exact, Skipped: b.Skipped,
+		AtStart: b.AtStart, AtEnd: b.AtEnd, Exact: b.Exact, Skipped: b.Skipped,
 	}, err
 }

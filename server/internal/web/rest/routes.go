@@ -101,7 +101,7 @@ var Routes = []Route{
 	{"GET /v1/log", past + " from limit base64", 0, withoutBody(getLog)},
 	{"GET /v1/diff", "stream fold from to" + fresh, 0, withoutBody(getDiff)},
 	{"GET /v1/blame", past + " path", 0, withoutBody(getBlame)},
-	{"GET /v1/bisect", past + " where scan", 0, withoutBody(bisect)},
+	{"GET /v1/bisect", past + " where", 0, withoutBody(bisect)},
 	{"GET /v1/snapshots", "stream", 0, withoutBody(listSnapshots)},
 
 	// groups
