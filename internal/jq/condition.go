@@ -76,14 +76,14 @@ func pipedConditions(from *gojq.Query, into *gojq.Term) []*gojq.Query {
 	return nil
 }
 
-var assignments = []gojq.Operator{
+var assigningOperators = []gojq.Operator{
 	gojq.OpAssign, gojq.OpModify, gojq.OpUpdateAdd, gojq.OpUpdateSub, gojq.OpUpdateMul, gojq.OpUpdateDiv, gojq.OpUpdateMod, gojq.OpUpdateAlt,
 }
 
 // checkNoAssignment returns an ErrInvalid if an assignment gives the result of one of the conditions.
 func checkNoAssignment(conditions ...*gojq.Query) error {
 	for _, q := range conditions {
-		if q != nil && slices.Contains(assignments, q.Op) {
+		if q != nil && slices.Contains(assigningOperators, q.Op) {
 			return firn.Errorf(firn.ErrInvalid, "`%.80s` is an assignment, which is always true as a condition; use == to compare", strings.TrimSpace(q.String()))
 		}
 		if err := checkNoAssignment(resultsOf(q)...); err != nil {

@@ -63,7 +63,8 @@ type comparison struct {
 	observed   []*observed
 	foldSums   map[string]*foldSums // by fold, once all of its streams are read
 
-	uniques map[string][]*newUnique // by fold
+	uniques     map[string][]*newUnique // by fold
+	claimsTimes map[string]bool         // by fold: some unique value has a timestamp
 
 	hiddenBefore map[string]firn.Revision // by stream: the events that only the side before has
 }
@@ -109,7 +110,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 }
 
 func newComparison(change *Change, o Options) (c *comparison, err error) {
-	c = &comparison{Options: o, Change: change, foldSums: map[string]*foldSums{}, uniques: map[string][]*newUnique{}}
+	c = &comparison{Options: o, Change: change, foldSums: map[string]*foldSums{}, uniques: map[string][]*newUnique{}, claimsTimes: map[string]bool{}}
 	if c.before, err = newSide(change.InForce, o); err != nil {
 		return nil, err
 	}

@@ -68,11 +68,12 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	s, before, hasWork := c.newConstraintSearch(c.after.folds[f.Name]), c.before.folds[f.Name], false
 	defer s.claims.holders.Clear()
 	s.asBefore = c.Evidence[f.Name].keepsVerdicts()
+	s.claims.weak, s.claims.moves = c.newUniques(s.fold), before != nil && before.Lenient() && !s.fold.Lenient()
 	for _, constraint := range s.fold.AllConstraints() {
 		name := constraint.Name
 		if !slices.Contains(before.AllConstraints(), constraint) || !slices.Equal(before.ConstraintTypes(name), s.fold.ConstraintTypes(name)) {
 			s.isNew[name] = true
-		} else if !c.recomputes(f) {
+		} else if !c.recomputes(f) && !s.claims.moves {
 			continue
 		}
 		hasWork = true

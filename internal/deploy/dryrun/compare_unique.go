@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/scratch"
 	"github.com/firndb/firn/snapshot"
 )
@@ -18,7 +19,10 @@ import (
 // claimSearch is the part of a [constraintSearch] that finds values which several streams hold.
 type claimSearch struct {
 	duplicates map[string]*duplicates // by each unique constraint that is new, or whose states change
-	unknown    streamCount            // their state or an expression fails
+	unknown    streamCount            // their state or an expression fails, so they block all claims
+	freed      streamCount            // likewise, but they hold nothing
+	weak       []*newUnique
+	moves      bool // the fold was lenient, and will not be
 
 	// The keys of holders are the digest of a claim, and then a stream. They may go to a temporary file,
 	// which must not reveal a value, so the salt stays in memory.
@@ -27,8 +31,9 @@ type claimSearch struct {
 }
 
 type duplicates struct {
-	count uint64
-	first []string // values, sorted
+	count   uint64
+	first   []string // values, sorted
+	hasTime bool
 }
 
 func newClaimSearch() *claimSearch {
@@ -53,22 +58,33 @@ func (s *constraintSearch) addClaims(ctx context.Context, end *streamEnd) error 
 	if len(s.claims.duplicates) == 0 {
 		return nil
 	}
+	failing := &s.claims.unknown
+	if end.isPartial || end.hasErased || s.fold.Lenient() {
+		failing = &s.claims.freed
+	}
 	if problem := end.problem(); problem != "" {
-		s.add(&s.claims.unknown, "%s", problem)
+		s.add(failing, "%s", problem)
 		return nil
 	}
 	claims, err := s.fold.Claims(ctx, end.state)
 	if isOfState(err) {
-		s.add(&s.claims.unknown, "%s: %v", end.stream, err)
+		s.add(failing, "%s: %v", end.stream, err)
 	} else if err != nil {
 		return err
 	}
+	state, _ := jq.Decode(end.state) // Claims has reported an error
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for _, u := range s.claims.weak {
+		u.add(end.stream, state, claims)
+	}
 	for _, claim := range claims {
 		d := s.claims.duplicates[claim.Constraint]
 		if d == nil {
 			continue
+		}
+		if claim.HasTime {
+			s.claimsTimes[s.fold.Name()] = true
 		}
 		digest := s.claims.digest(claim)
 		others, err := s.claims.firstHolders(digest, 2)
@@ -77,6 +93,7 @@ func (s *constraintSearch) addClaims(ctx context.Context, end *streamEnd) error 
 		}
 		if isSecond := len(others) == 1; isSecond {
 			d.count++
+			d.hasTime = d.hasTime || claim.HasTime
 			d.first = append(d.first, claim.Value)
 			slices.Sort(d.first)
 			d.first = d.first[:min(len(d.first), s.Samples)]
@@ -96,18 +113,18 @@ func isOfState(err error) bool {
 
 // uniqueFindings returns them without their subject and total.
 func (s *constraintSearch) uniqueFindings(sampled bool) (all []Finding, _ error) {
-	hasNew := false
+	hasNew, failing := false, s.claims.unknown.count+s.claims.freed.count
 	for _, name := range slices.Sorted(maps.Keys(s.claims.duplicates)) {
 		hasNew = hasNew || s.isNew[name]
 		d, f := s.claims.duplicates[name], Finding{Kind: Broken, Text: firn.UniqueConstraint.Describe(name)}
 		switch {
 		case d.count > 0:
-			f.Harmful, f.Failed = !s.asBefore || s.isNew[name], d.count
+			f.Harmful, f.Failed = !s.asBefore || s.isNew[name] || s.claims.moves && d.hasTime, d.count
 			f.Text += fmt.Sprintf(" has stored duplicates: %s with several holders. They stay, and block only new holders", Count(d.count, "value"))
 		case sampled:
 			f.Text += fmt.Sprintf(" was checked in only %s; firn apply --all looks for duplicates in all", Count(s.total, "stream"))
-		case s.total > s.claims.unknown.count:
-			f.Text += " has no duplicates in " + Count(s.total-s.claims.unknown.count, "stream")
+		case s.total > failing:
+			f.Text += " has no duplicates in " + Count(s.total-failing, "stream")
 		default:
 			continue
 		}
@@ -124,10 +141,14 @@ func (s *constraintSearch) uniqueFindings(sampled bool) (all []Finding, _ error)
 		}
 		all = append(all, f)
 	}
-	if unknown := &s.claims.unknown; unknown.count > 0 {
-		text := fmt.Sprintf("%d of %s may lose their unique values to other streams, because the state or the expression fails", unknown.count, Count(s.total, "stream"))
-		all = append(all, Finding{Kind: Broken, Harmful: !s.asBefore || hasNew, Failed: unknown.count, Text: text, Examples: unknown.examples})
+	add := func(streams *streamCount, what string, harmful bool) {
+		if streams.count > 0 {
+			text := fmt.Sprintf("%d of %s %s, because the state or the expression fails", streams.count, Count(s.total, "stream"), what)
+			all = append(all, Finding{Kind: Broken, Harmful: harmful, Failed: streams.count, Text: text, Examples: streams.examples})
+		}
 	}
+	add(&s.claims.freed, "may lose their unique values to other streams", !s.asBefore || hasNew)
+	add(&s.claims.unknown, "will block all new unique values", !s.asBefore || hasNew || s.claims.moves)
 	return all, nil
 }
 
@@ -137,7 +158,10 @@ func (c *comparison) noteIndexBuilds(ctx context.Context) error {
 		if f.Class != firn.FoldDefinition || f.Fold.Unique() == nil {
 			continue
 		}
-		if !c.recomputes(f) && slices.Equal(c.before.folds[f.Name].Unique(), f.Fold.Unique()) {
+		if before := c.before.folds[f.Name]; before != nil && c.before.uniqueBuild(before) == c.after.uniqueBuild(f.Fold) {
+			if c.claimsTimes[f.Name] {
+				c.Notes = append(c.Notes, fmt.Sprintf("%s: until the index of its unique values is checked, appends that give a stream a new timestamp get unavailable", f))
+			}
 			continue
 		}
 		pauses, err := c.mayHaveStreams(ctx, f.Fold)
@@ -150,6 +174,11 @@ func (c *comparison) noteIndexBuilds(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// uniqueBuild differs for two folds if a node keeps another index for each.
+func (s *side) uniqueBuild(fold *snapshot.Declared) string {
+	return fmt.Sprint(fold.Category(), s.registry.For(fold.Category()).FoldVersion(fold.LenientVersion()), fold.Unique())
 }
 
 // mayHaveStreams reports false only if the caller can see that the categories of some folds are empty.

@@ -18,6 +18,7 @@ type checkedReplay struct {
 	before, state []byte     // around the last event; nil: the initial state
 	last          firn.Event // its Stream is "" before the first one
 	failure       error      // of the fold at the last event
+	hasErased     bool
 }
 
 // apply takes an event that is upcast. An error is not the event's fault.
@@ -25,7 +26,7 @@ func (r *checkedReplay) apply(ctx context.Context, e *firn.Event) error {
 	if r.failure != nil {
 		return nil
 	}
-	r.before, r.last = r.state, *e
+	r.before, r.last, r.hasErased = r.state, *e, r.hasErased || e.Erased
 	next, err := r.fold.Check(ctx, r.state, e)
 	refusal, isRefused := errors.AsType[*snapshot.Refusal](err)
 	switch {

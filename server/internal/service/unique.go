@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -96,11 +97,11 @@ type uniqueFold struct {
 }
 
 // meaning is [unique.Source.Meaning].
-func (f uniqueFold) meaning() firn.FoldVersion {
+func (f uniqueFold) meaning() string {
 	if f.fold.Lenient() {
-		return firn.FoldVersion{}
+		return ""
 	}
-	return f.shapes.version(f.shapes.ownVersion(f.fold), f.fold.Category()+"-")
+	return fmt.Sprintf("%s %x", f.fold.RulesID(), f.shapes.upcasters.For(f.fold.Category()).Hash())
 }
 
 func (f uniqueFold) load(ctx context.Context, stream string) (claims snapshot.Claims, _ error) {
@@ -115,7 +116,7 @@ func (f uniqueFold) load(ctx context.Context, stream string) (claims snapshot.Cl
 		if !errors.Is(err, firn.ErrProgram) || f.fold.Lenient() || found.Partial {
 			return err
 		}
-		for e, unread := range events(f.engine.Sight(f.service.options.Now()).Read(ctx, firn.Query{Stream: stream})) {
+		for e, unread := range f.engine.Read(ctx, firn.Query{Stream: stream}, f.service.options.Now()) {
 			if unread != nil || e.Erased {
 				return cmp.Or(unread, err)
 			}

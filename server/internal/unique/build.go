@@ -38,9 +38,9 @@ type Source struct {
 	ID             BuildID
 	Fold, Category string
 
-	// Meaning is the version of the fold with its upcasters, or zero if the fold is lenient. It can
-	// change while ID stays.
-	Meaning firn.FoldVersion
+	// Meaning identifies how the rules of the fold and its upcasters run, and is "" if the fold is
+	// lenient. It can change while ID stays.
+	Meaning string
 
 	// Load returns what a stream holds now. With an ErrProgram, it lacks the values that cannot be
 	// computed, and may have [Unknown].
@@ -58,8 +58,8 @@ type progress struct {
 	Complete bool          // all streams were scanned
 	Failed   uint64        // streams whose values the scan could not compute
 
-	Meaning firn.FoldVersion `json:",omitzero"` // with which the scan is done
-	Rescans bool             `json:",omitzero"` // an earlier scan, with another meaning, was complete
+	Meaning string `json:",omitzero"` // with which the scan is done
+	Rescans bool   `json:",omitzero"` // an earlier scan, with another meaning, was complete
 
 	// The store from which the values are: its history, and its head at the last write.
 	History firn.ID
@@ -100,7 +100,7 @@ type status struct {
 }
 
 func (p *progress) status(err error) status {
-	return status{p.Salt, p.Position, p.Complete || p.Rescans, p.Complete && p.Meaning != firn.FoldVersion{}, err}
+	return status{p.Salt, p.Position, p.Complete || p.Rescans, p.Complete && p.Meaning != "", err}
 }
 
 // answers reports whether the build has scanned all streams that may hold a value.
@@ -153,6 +153,7 @@ func (b *build) step(ctx context.Context) error {
 		if err := b.begin(ctx); err != nil {
 			return err
 		}
+		b.index.publish(b, b.progress.status(nil)) // a stored index answers before the next scan ends
 	}
 	if b.follower == nil {
 		// An event that was truncated since has still changed its stream's values.
@@ -161,7 +162,6 @@ func (b *build) step(ctx context.Context) error {
 			return err
 		}
 		b.follower = follower
-		b.index.publish(b, b.progress.status(b.scanErr)) // a stored index answers before the next scan ends
 	}
 	for head, _ := b.index.o.Engine.Head(); b.progress.Position < head; {
 		if err := b.follow(ctx); err != nil {
@@ -191,7 +191,7 @@ func (b *build) begin(ctx context.Context) error {
 		}
 		if stored.isFrom(e) {
 			if stored.Meaning != b.Meaning {
-				stored.Rescans = (stored.Rescans || stored.Complete) && b.Meaning != firn.FoldVersion{}
+				stored.Rescans = (stored.Rescans || stored.Complete) && b.Meaning != ""
 				stored.Meaning, stored.Complete, stored.Scanned, stored.Failed = b.Meaning, false, "", 0
 			}
 			b.progress, b.saved, b.loadedAt = *stored, stored.Position, stored.Head

@@ -62,7 +62,7 @@ func (n *node) start() {
 		Engine: n.store.Engine(), Log: n, Disk: n.disk, Now: time.Now, Logger: testenv.NodeLogger(n.t),
 		Sources: func() ([]Source, firn.Position) {
 			if moved := source; n.hasMoved.Load() {
-				moved.Meaning = firn.FoldVersion{1}
+				moved.Meaning = "checked"
 				return []Source{moved}, 2
 			}
 			return []Source{source}, 1
