@@ -56,6 +56,7 @@ func TestClaims(t *testing.T) {
 		{".email | casefold", `{"email":"LI@CAFE\u0301.EXAMPLE"}`, `"li@café.example"`},
 		{"[.tenant, (.email | casefold)]", `{"tenant":"t"}`, ``},
 		{"[.doctor, {at}]", `{"doctor":1,"at":"2027-03-01T10:00:00.50+01:00"}`, `[1,{"at":"2027-03-01T09:00:00.5Z"}]`},
+		{`"\(.tenant)/\(.email)"`, `{"tenant":"t"}`, `refused`},
 		{".n", `{"n":1.50e1}`, `15`},
 		{".n", `{"n":12345678901234567890123}`, `12345678901234567890123`},
 		{".n", `{"n":false}`, `false`},
@@ -161,5 +162,16 @@ func TestDifferenceOfAmounts(t *testing.T) {
 		if strings.Join(got, ", ") != c.want && (err == nil || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s to %s: got %v, %v", c.before, c.after, got, err)
 		}
+	}
+}
+
+func TestALenientFoldClaimsTimesAsText(t *testing.T) {
+	fold, err := snapshot.ParseStored(&firn.Definition{Source: []byte("{fold: f, category: c, on: {}, unique: {u: .at}}"), Lenient: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := snapshot.Claim{Constraint: "u", Value: `"2027-03-01T10:00:00+01:00"`}
+	if claims, err := fold.Claims(t.Context(), []byte(`{"at":`+want.Value+`}`)); err != nil || len(claims) != 1 || claims[0] != want {
+		t.Errorf("got %v, %v", claims, err)
 	}
 }

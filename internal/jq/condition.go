@@ -12,7 +12,7 @@ import (
 // The result of .status = "paid" is the changed input, which counts as true. Stored programs keep
 // that meaning. New ones are refused.
 
-// CompileCondition is [Compile] for a caller's condition that is not stored.
+// CompileCondition is [Compile] for a caller's condition that is not stored. The program is checked.
 func CompileCondition(text string, variables ...string) (*Program, error) {
 	if err := CheckCondition(text); err != nil {
 		return nil, err
@@ -20,7 +20,11 @@ func CompileCondition(text string, variables ...string) (*Program, error) {
 	if err := new(Cost).Add(text); err != nil {
 		return nil, err
 	}
-	return Compile(text, variables...)
+	p, err := Compile(text, variables...)
+	if err != nil {
+		return nil, err
+	}
+	return p.Checked(), nil
 }
 
 // CheckCondition returns an ErrInvalid if the result of an expression is that of an assignment. A

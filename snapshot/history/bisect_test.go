@@ -107,7 +107,7 @@ func TestBisectFails(t *testing.T) {
 		t.Errorf("an assignment: %v", err)
 	}
 	p, _ := flips(100, false, 50)
-	for expression, want := range map[string]string{".on.x": "at revision 0: ", "empty": "it gives no value", "def f: f; f": "it was ended after"} {
+	for expression, want := range map[string]string{".on.x": "at revision 0: ", ".total < 50": ".total", "empty": "it gives no value", "def f: f; f": "it was ended after"} {
 		if _, err := p.Bisect(context.Background(), condition(t, expression)); !errors.Is(err, firn.ErrProgram) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", expression, err)
 		}

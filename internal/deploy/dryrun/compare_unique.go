@@ -178,7 +178,7 @@ func (c *comparison) noteIndexBuilds(ctx context.Context) error {
 
 // uniqueBuild differs for two folds if a node keeps another index for each.
 func (s *side) uniqueBuild(fold *snapshot.Declared) string {
-	return fmt.Sprint(fold.Category(), s.registry.For(fold.Category()).FoldVersion(fold.LenientVersion()), fold.Unique())
+	return fmt.Sprint(fold.Category(), s.registry.For(fold.Category()).FoldVersion(fold.Version(nil)), fold.Unique())
 }
 
 // mayHaveStreams reports false only if the caller can see that the categories of some folds are empty.

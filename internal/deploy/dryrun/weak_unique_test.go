@@ -23,7 +23,7 @@ func planFor(t *testing.T, inForce []firn.Definition, next firn.Definition, data
 		}
 	}
 	change := &Change{
-		InForce: inForce, Next: []firn.Definition{next}, All: true,
+		InForce: inForce, Next: []firn.Definition{next}, All: true, Succession: Succession{Moves: true},
 		Needed: func(context.Context) iter.Seq2[firn.Snapshot, error] { return func(func(firn.Snapshot, error) bool) {} },
 		Load:   func(context.Context, firn.LoadQuery) (firn.Loaded, error) { return firn.Loaded{}, nil },
 	}
