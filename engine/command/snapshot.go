@@ -38,7 +38,7 @@ type SnapshotMarks byte
 const (
 	MarkPartial SnapshotMarks = 1 // the stream's beginning was hidden
 	MarkExact   SnapshotMarks = 2 // by rules or upcasters whose results have changed with VersionExactRules
-	MarkRounded SnapshotMarks = 4 // they have lost digits
+	MarkRounded SnapshotMarks = 4 // they have lost digits; see [firn.Snapshot]
 
 	// Since VersionCheckedRules.
 	MarkCheckedRules SnapshotMarks = 8  // by rules that fail where lenient ones would not

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -174,6 +176,42 @@ func TestNobodyTakesTheValueOfAFailingStream(t *testing.T) {
 	c.accepts(addressOf("member-2", "b"))
 	c.accepts(addressOf("member-4", "d"))
 	c.wantHolder("a", "member-1")
+}
+
+func TestMovingAFoldMakesInstantsOneValue(t *testing.T) {
+	t.Parallel()
+	dir, ctx := t.TempDir(), t.Context()
+	fold := firn.Definition{Class: firn.FoldDefinition, Name: "member", Source: []byte(memberRules + "unique: {email: .email}")}
+	open := func(version uint64) *server.Embedded {
+		db := succeeds(server.Embed(dir, server.EmbedOptions{CacheBytes: 32 << 20, HoldVersion: version}))(t)
+		t.Cleanup(func() { _ = db.Close() })
+		return db
+	}
+	db := open(command.VersionMin)
+	for class, source := range map[firn.DefinitionClass]string{
+		firn.FoldDefinition:     memberRules + "unique: {email: .email | casefold}",
+		firn.UpcasterDefinition: "{upcaster: member, steps: [{type: A, from: 1, to: 2, jq: .a |= lower}]}",
+		firn.ViewDefinition:     "{view: member, category: member, key: $event.data.email | nfc, columns: {email: text}}",
+	} {
+		if _, err := db.Define(ctx, class, "member", []byte(source), firn.Any); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "needs cluster version 8") {
+			t.Errorf("%s: %v", source, err)
+		}
+	}
+	succeeds(db.Define(ctx, fold.Class, fold.Name, fold.Source, firn.Any))(t)
+	succeeds(db.Append(ctx, addressOf("member-1", "2027-03-01T10:00:00+01:00"), addressOf("member-2", "a")))(t)
+	if err := db.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	db = open(command.VersionNow)
+	head := succeeds(db.Append(ctx, addressOf("member-3", "2027-03-01T11:00:00+02:00")))(t).Position // it is still lenient
+	succeeds(db.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{fold}}))(t)
+	for _, value := range []string{"2027-03-01T09:00:00Z", "a"} {
+		if _, err := db.Append(ctx, addressOf("member-4", value)); !errors.Is(err, firn.ErrInvalid) {
+			t.Errorf("%s: %v", value, err)
+		}
+	}
+	succeeds(db.Append(ctx, addressOf("member-4", "2027-03-01T10:00:00Z")))(t)
 }
 
 func TestRemovalsStopNoClaims(t *testing.T) {

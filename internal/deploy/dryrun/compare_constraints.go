@@ -73,7 +73,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 		name := constraint.Name
 		if !slices.Contains(before.AllConstraints(), constraint) || !slices.Equal(before.ConstraintTypes(name), s.fold.ConstraintTypes(name)) {
 			s.isNew[name] = true
-		} else if !c.recomputes(f) && !s.claims.moves {
+		} else if isMoved := s.claims.moves && constraint.Type == firn.UniqueConstraint; !c.recomputes(f) && !isMoved {
 			continue
 		}
 		hasWork = true
@@ -84,6 +84,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 			s.names, s.broken[name] = append(s.names, name), &streamCount{}
 		}
 	}
+	s.asBefore = s.asBefore || !c.recomputes(f) && len(s.isNew) == 0
 	if !hasWork || s.fold.CheckNumbers() != nil { // the store refuses binary numbers
 		return nil
 	}

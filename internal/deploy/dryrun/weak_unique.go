@@ -110,13 +110,20 @@ func (u *newUnique) add(stream string, state any, claims snapshot.Claims) {
 		}
 		p.present++
 		text := fmt.Sprint(value)
-		if text == stream || firn.Category(stream)+"-"+text == stream {
+		if text == stream || firn.Category(stream)+"-"+text == stream && isIDField(p.field, firn.Category(stream)) {
 			p.namesStream++
 		}
 		_, isList := value.([]any)
 		p.hasList = p.hasList || isList
 		p.hasOtherLetters = p.hasOtherLetters || strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII && unicode.SimpleFold(r) != r })
 	}
+}
+
+// isIDField reports whether a field is named like .id, .user or .userId. Others, such as .tenant, may
+// have the same small numbers by chance.
+func isIDField(field, category string) bool {
+	name := strings.ToLower(strings.NewReplacer(".", "", "_", "").Replace(field))
+	return slices.Contains([]string{"id", "uuid", category, category + "id"}, name)
 }
 
 // noteWeakUniques runs after the states were seen. Without any, it goes by the rules.

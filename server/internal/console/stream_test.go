@@ -89,6 +89,8 @@ func testLives(u user) {
 	u.write("life-2", `{"a":1}`, `{"b":1}`, `{"c":1}`)
 	change("life-2", firn.Truncate{Before: 2})
 	u.get("stream?name=life-2").has("before revision 2 were removed", "c (added)")
+	u.get("stream?name=life-2&since=.a%3D1").has("use ==")
+	u.get("stream?name=life-2&since=.total%3C50").has("at revision 2", "// 0")
 	u.get("stream?name=life-2&since=.a").has("was never true from revision 2 on")
 	u.get("stream?name=life-2&at=0").has("up to this point were removed")
 	change("life-2", firn.Truncate{Before: 3})
