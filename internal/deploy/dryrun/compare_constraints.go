@@ -112,7 +112,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	if c.All {
 		c.foldSums[f.Name] = s.sums
 	}
-	if refusedBefore := s.asBefore && len(s.isNew) == 0 && !c.Evidence[f.Name].differs; !refusedBefore {
+	if refusedBefore := s.asBefore && len(s.isNew) == 0 && (!c.recomputes(f) || !c.Evidence[f.Name].differs); !refusedBefore {
 		w := c.observeFollower(f)
 		w.more = append(w.more, s.refused.notes(c.NoValues)...)
 	}
