@@ -57,6 +57,8 @@ func testLiveData(u user) {
 	filtered(".total > 100").has(`"total": 500`, "failed on 1 event").lacks(`"Ada"`)
 	filtered(".n >= 1040").has(`{"n":1050}`).lacks(`{"n":1049}`).follow("Older events").has(`{"n":1049}`, `{"n":1040}`).lacks(`{"n":1039}`)
 	filtered(".total >").has(".total >").lacks("following")
+	filtered(".n = 5").has("use ==")
+	filtered(".total < 50").has("The condition failed on", "// 0")
 	u.get(fmt.Sprint("live?category=sale&data=1099&await=", last-1099)).has(`{"n":1099}`).lacks(`{"n":1098}`)
 }
 

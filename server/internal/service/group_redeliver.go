@@ -109,7 +109,7 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 		exists, err := r.read(ctx, q)
 		switch {
 		case noevents.Is(err) && len(r.Streams) == 0: // the group's own stream
-		case errors.Is(err, firn.ErrTooLarge):
+		case errors.Is(err, firn.ErrTooLarge), errors.Is(err, firn.ErrProgram):
 			return nil, cmp.Or(r.checkSpelling(), err)
 		case err != nil:
 			return nil, err

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot/history"
@@ -99,6 +100,11 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 			return err
 		}
 		b, err = p.Bisect(ctx, condition)
+		if errors.Is(err, firn.ErrProgram) {
+			if slips := l.misspeltIn(ctx, q.Where, p); slips != nil {
+				return firn.Errorf(firn.ErrProgram, "%v; %s", err, slips[0])
+			}
+		}
 		if neverChanges := b.Changes == 0 && (b.AtStart || !b.Found); neverChanges && err == nil {
 			state.Warnings = l.misspeltIn(ctx, q.Where, p)
 		}
