@@ -539,7 +539,7 @@ paths:
         - {$ref: "#/components/parameters/at"}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
-        - {name: occurred, in: query, schema: {type: boolean}, description: 'Fold the events that had occurred by `at`, whenever they were recorded'}
+        - {name: occurred, in: query, schema: {type: boolean}, description: 'Fold the events that had occurred by `at`, in the order in which they occurred'}
         - {$ref: "#/components/parameters/timeout"}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/State"}}}}
@@ -606,7 +606,6 @@ paths:
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
         - {name: where, in: query, required: true, schema: {type: string}, description: A jq expression}
-        - {name: scan, in: query, schema: {type: boolean}, description: Evaluate the condition after every event instead of using binary search}
         - {$ref: "#/components/parameters/timeout"}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Bisection"}}}}
@@ -1762,7 +1761,7 @@ components:
       description: "The layers that are archived in the bucket, and what is on the disk of the node that served the request"
     Bisection:
       type: object
-      required: [at, found, at_start, at_end, doubtful, exact]
+      required: [at, found, at_start, at_end, exact]
       properties:
         at: {$ref: "#/components/schemas/State"}
         found: {type: boolean}
@@ -1771,7 +1770,6 @@ components:
         had: {description: The state before the event}
         at_start: {type: boolean, description: The condition already holds after the first event}
         at_end: {type: boolean, description: The condition holds after the last event}
-        doubtful: {type: boolean, description: 'The condition changes more than once, so an earlier event may be the first match. Repeat the request with `scan`'}
         exact: {type: boolean, description: Every event was checked}
         skipped: {type: integer, description: 'The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers'}
     Blame:
@@ -1932,6 +1930,7 @@ components:
         source: {type: string, description: The text as it was given. Empty if this version deleted the definition}
         numbers: {type: string, enum: [decimal, binary], description: 'The arithmetic that the rules of a fold, view or upcaster use. It is not set if the version deletes them'}
         applied: {type: boolean, description: 'A deployment, such as `firn apply`, created this version'}
+        lenient: {type: boolean, description: 'The fold, view or upcaster was stored before cluster version 8. Its rules compute with missing values, until `firn apply` moves it'}
         affected: {$ref: "#/components/schemas/Affected"}
     DefinitionList:
       type: object
