@@ -22,8 +22,8 @@ type StateQuery struct {
 	At     Point  // zero: now; start: before the first event
 
 	// Occurred compares At, which must be a moment, with when events occurred instead of when they were
-	// recorded. The events that had occurred are folded in the order of the stream. Only
-	// [History.State] supports it.
+	// recorded. The events that had occurred are folded in the order in which they occurred, and those
+	// of one time by revision. Only [History.State] supports it.
 	Occurred bool `wire:"optional"`
 
 	Consistency Consistency `wire:"3"`
@@ -122,7 +122,6 @@ type EventInfo struct {
 type BisectQuery struct {
 	StateQuery
 	Where string // a jq expression; `.` is the state after an event, and $event is that event
-	Scan  bool   // look at every event, instead of a binary search
 }
 
 // Bisected is the result of [History.Bisect].
@@ -137,22 +136,13 @@ type Bisected struct {
 	AtStart bool // the condition already holds after the first visible event, which is then Event
 	AtEnd   bool // the condition holds after the last event
 
-	// Changes counts how often the condition began or ceased to hold, among the
-	// events that were looked at. If it is more than one and Exact is not set,
-	// an earlier event may be the first; only a scan can tell.
-	Changes int
+	Changes int  // how often the condition began or ceased to hold
 	Exact   bool // every visible event was looked at
-	Loads   int  // number of states that were loaded
 
 	// Skipped counts the first visible events that were left out, because their states would lack
 	// hidden events that a later snapshot covers. AtStart then speaks of the next event.
 	Skipped uint64 `wire:"optional"`
 }
-
-// Doubtful reports whether the condition changed more than once, so that Event
-// may not be the first one. A program that shows the result should then suggest
-// a scan.
-func (b *Bisected) Doubtful() bool { return !b.Exact && !b.AtStart && b.Changes > 1 }
 
 // History is implemented by stores that answer questions about the past of
 // their streams. An answer is computed from events and snapshots when it is

@@ -45,7 +45,7 @@ func (c *Client) Blame(ctx context.Context, q firn.BlameQuery) (firn.Blame, erro
 // Bisect finds the first event after which a condition holds; see
 // [firn.History].
 func (c *Client) Bisect(ctx context.Context, q firn.BisectQuery) (firn.Bisected, error) {
-	m, err := look[wire.Bisected](ctx, c, &q.StateQuery, &wire.Bisect{Query: q})
+	m, err := look[wire.Bisected](ctx, c, &q.StateQuery, &wire.Bisect{Query: q, Scan: true})
 	return m.Bisected, err
 }
 

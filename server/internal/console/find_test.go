@@ -54,7 +54,7 @@ func testLiveData(u user) {
 	last := u.write("sale-2", numbered(1100, `{"n":%d}`)...)
 	filtered := func(data string) reply { return u.get("live?category=sale&data=" + url.QueryEscape(data)) }
 	filtered("aDA").has(`"who": "Ada"`).lacks("Bo").lacks("Older events")
-	filtered(".total > 100").has(`"total": 500`, "failed on 1 event").lacks(`"Ada"`)
+	filtered(".total > 100").has(`"total": 500`, "The condition failed on", "which the list leaves out").lacks(`"Ada"`)
 	filtered(".n >= 1040").has(`{"n":1050}`).lacks(`{"n":1049}`).follow("Older events").has(`{"n":1049}`, `{"n":1040}`).lacks(`{"n":1039}`)
 	filtered(".total >").has(".total >").lacks("following")
 	filtered(".n = 5").has("use ==")
