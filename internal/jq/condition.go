@@ -80,14 +80,13 @@ func pipedConditions(from *gojq.Query, into *gojq.Term) []*gojq.Query {
 	return nil
 }
 
-var assigningOperators = []gojq.Operator{
-	gojq.OpAssign, gojq.OpModify, gojq.OpUpdateAdd, gojq.OpUpdateSub, gojq.OpUpdateMul, gojq.OpUpdateDiv, gojq.OpUpdateMod, gojq.OpUpdateAlt,
-}
-
 // checkNoAssignment returns an ErrInvalid if an assignment gives the result of one of the conditions.
 func checkNoAssignment(conditions ...*gojq.Query) error {
 	for _, q := range conditions {
-		if q != nil && slices.Contains(assigningOperators, q.Op) {
+		if q == nil {
+			continue
+		}
+		if _, assigns := assignments[q.Op]; assigns {
 			return firn.Errorf(firn.ErrInvalid, "`%.80s` is an assignment, which is always true as a condition; use == to compare", strings.TrimSpace(q.String()))
 		}
 		if err := checkNoAssignment(resultsOf(q)...); err != nil {
@@ -100,7 +99,6 @@ func checkNoAssignment(conditions ...*gojq.Query) error {
 // resultsOf returns the operands whose results a query passes on unchanged. Some may be nil.
 func resultsOf(q *gojq.Query) (all []*gojq.Query) {
 	switch {
-	case q == nil:
 	case q.Op == gojq.OpPipe:
 		return []*gojq.Query{q.Right}
 	case q.Op == gojq.OpComma, q.Op == gojq.OpAlt:
