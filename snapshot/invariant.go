@@ -25,7 +25,7 @@ func (d *Declared) HasOnlyUnique() bool {
 	return len(d.unique) > 0 && len(d.constraints)+len(d.conserved) == 0
 }
 
-func parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.ConstraintType) (all []constraint) {
+func (d *Declared) parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.ConstraintType) (all []constraint) {
 	entries := r.Entries(n, string(key))
 	switch {
 	case len(entries) > ConstraintsMax:
@@ -46,7 +46,7 @@ func parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.Constrai
 			continue
 		}
 		c := constraint{Constraint: Constraint{e.Key, strings.TrimSpace(text)}}
-		if err := c.compileInvariant(key); err != nil {
+		if err := c.compileInvariant(key, d.lenient); err != nil {
 			r.Fault(e.Value, "%s: %v", what, err)
 			continue
 		}
@@ -57,16 +57,19 @@ func parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.Constrai
 }
 
 // compileInvariant does not make a unique constraint strict, because a missing field claims nothing.
-func (c *constraint) compileInvariant(key firn.ConstraintType) (err error) {
+func (c *constraint) compileInvariant(key firn.ConstraintType, lenient bool) (err error) {
 	if c.program, err = jq.Compile(c.Expression); err != nil {
 		return err
 	}
 	if key == firn.ConservedConstraint {
 		c.program, err = c.program.Strict()
-	} else {
-		c.collected, err = jq.Compile("[" + c.Expression + "\n]") // it may end in a comment
+		return err
 	}
-	return err
+	if c.collected, err = jq.Compile("[" + c.Expression + "\n]"); err != nil { // it may end in a comment
+		return err
+	}
+	c.program, c.collected = c.program.ForDefinition(lenient), c.collected.ForDefinition(lenient)
+	return nil
 }
 
 // checkNamesDiffer lets a name identify a constraint in metrics and tests.

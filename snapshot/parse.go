@@ -60,9 +60,9 @@ func parse(text []byte, numbers firn.Numbers, lenient bool) (*Declared, error) {
 		case "constraints":
 			d.parseConstraints(&r, e.Value)
 		case "conserved":
-			d.conserved = parseInvariants(&r, e.Value, firn.ConservedConstraint)
+			d.conserved = d.parseInvariants(&r, e.Value, firn.ConservedConstraint)
 		case "unique":
-			d.unique = parseInvariants(&r, e.Value, firn.UniqueConstraint)
+			d.unique = d.parseInvariants(&r, e.Value, firn.UniqueConstraint)
 		default:
 			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, state, initial, on, constraints, conserved and unique", strictyaml.Clip(e.Key))
 		}

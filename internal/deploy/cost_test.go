@@ -35,7 +35,7 @@ func tryWithinCap(t *testing.T, text string) (err error) {
 	if _, err := store.Append(t.Context(), firn.To("cart-7", firn.Any, firn.Draft{Type: "A", Data: []byte(`{"a":1}`)})); err != nil {
 		t.Fatal(err)
 	}
-	noViews := func([]byte, map[string]*snapshot.Declared) (*dryrun.Follower, error) { return nil, firn.ErrUnsupported }
+	noViews := func(*firn.Definition, map[string]*snapshot.Declared) (*dryrun.Follower, error) { return nil, firn.ErrUnsupported }
 	parsers := deploy.Parsers{View: noViews, Group: func(g firn.Group) (firn.Group, error) { return g, nil }}
 	allocated := testenv.Allocated(func() {
 		if _, err = deploy.Load([]deploy.File{{Path: "a.yaml", Text: []byte(text)}}, parsers); err == nil {
@@ -117,4 +117,19 @@ func FuzzDefinition(f *testing.F) {
 			_ = tryWithinCap(t, strings.ReplaceAll(text, "PARTS", repeat(int(count), part)))
 		}
 	})
+}
+
+func TestAssignmentsAreRefusedAsConditions(t *testing.T) {
+	for text, isRefused := range map[string]bool{
+		foldHead + "on: {}\nconstraints: {paid: '.status = 1'}":                            true,
+		foldHead + "on: {}\nconstraints: {paid: {types: [A], check: '.status = 1'}}":       true,
+		foldHead + "on: {A: 'if .status = 1 then .n = 1 end'}":                             true,
+		"view: v\nreplace: '$event.type = \"Set\"'":                                        true,
+		"upcaster: u\nsteps: [{type: A, from: 1, to: 2, jq: 'select(.a = 1)'}]":            true,
+		foldHead + "on: {replace: .a = 1, constraints: .b = 1}\nconstraints: {c: .a == 1}": false,
+	} {
+		if err := deploy.CheckCost([]byte(text)); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "use ==") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
 }

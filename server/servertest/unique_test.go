@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -144,6 +146,82 @@ func TestUniqueFollowsDefinitions(t *testing.T) {
 	c.accepts(addressOf("member-5", "a"), addressOf("member-6", "z"))
 	define(t, c.Client, firn.FoldDefinition, "member", memberRules+"unique: {email: .email}")
 	c.wantHolder("z", "member-6")
+}
+
+func TestEqualLettersAndInstantsAreOneValue(t *testing.T) {
+	c := newClub(t, 1, memberRules+"unique: {email: .email | casefold}")
+	c.accepts(addressOf("member-1", "li@café.example"), addressOf("member-2", "jörg@müller.de"), visitOf("member-3"))
+	c.wantHolder("LI@CAFÉ.EXAMPLE", "member-1")
+	c.wantHolder("li@cafe\u0301.example", "member-1")
+	c.wantHolder("JÖRG@MÜLLER.DE", "member-2")
+
+	c.weaken(firn.FoldDefinition, "member", memberRules+"unique: {email: '[.email]'}")
+	c.accepts(addressOf("member-3", "2027-03-01T09:00:00Z"))
+	c.wantHolder("2027-03-01T10:00:00+01:00", "member-3")
+}
+
+func TestNobodyTakesTheValueOfAFailingStream(t *testing.T) {
+	c := newClub(t, 1, memberRules)
+	left := firn.To("member-1", firn.Any, firn.Draft{Type: "Left"})
+	number := firn.To("member-2", firn.Any, firn.Draft{Type: "AddressSet", Data: []byte(`{"email":5}`)})
+	c.accepts(addressOf("member-1", "a"), number, addressOf("member-3", "c"))
+	c.accepts(left)
+	const unique = "unique: {email: .email | casefold}"
+	c.weaken(firn.FoldDefinition, "member", memberRules+"  Left: fail\n"+unique)
+	c.refuses(firn.ErrProgram, `cannot compute the unique values of stream "member-1"`, addressOf("member-4", "a"))
+	c.accepts(visitOf("member-3"))
+
+	c.weaken(firn.FoldDefinition, "member", memberRules+unique)
+	c.refuses(firn.ErrProgram, `cannot compute the unique values of stream "member-2"`, addressOf("member-4", "d"))
+	c.accepts(addressOf("member-2", "b"))
+	c.accepts(addressOf("member-4", "d"))
+	c.wantHolder("a", "member-1")
+}
+
+func TestMovingAFoldMakesInstantsOneValue(t *testing.T) {
+	t.Parallel()
+	dir, ctx := t.TempDir(), t.Context()
+	fold := firn.Definition{Class: firn.FoldDefinition, Name: "member", Source: []byte(memberRules + "unique: {email: .email}")}
+	open := func(version uint64) *server.Embedded {
+		db := succeeds(server.Embed(dir, server.EmbedOptions{CacheBytes: 32 << 20, HoldVersion: version}))(t)
+		t.Cleanup(func() { _ = db.Close() })
+		return db
+	}
+	db := open(command.VersionMin)
+	for class, source := range map[firn.DefinitionClass]string{
+		firn.FoldDefinition:     memberRules + "unique: {email: .email | casefold}",
+		firn.UpcasterDefinition: "{upcaster: member, steps: [{type: A, from: 1, to: 2, jq: .a |= lower}]}",
+		firn.ViewDefinition:     "{view: member, category: member, key: $event.data.email | nfc, columns: {email: text}}",
+	} {
+		if _, err := db.Define(ctx, class, "member", []byte(source), firn.Any); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "needs cluster version 8") {
+			t.Errorf("%s: %v", source, err)
+		}
+	}
+	succeeds(db.Define(ctx, fold.Class, fold.Name, fold.Source, firn.Any))(t)
+	succeeds(db.Append(ctx, addressOf("member-1", "2027-03-01T10:00:00+01:00"), addressOf("member-2", "a")))(t)
+	if err := db.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	db = open(command.VersionNow)
+	head := succeeds(db.Append(ctx, addressOf("member-3", "2027-03-01T11:00:00+02:00")))(t).Position // it is still lenient
+	succeeds(db.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{fold}}))(t)
+	for _, value := range []string{"2027-03-01T09:00:00Z", "a"} {
+		if _, err := db.Append(ctx, addressOf("member-4", value)); !errors.Is(err, firn.ErrInvalid) {
+			t.Errorf("%s: %v", value, err)
+		}
+	}
+	succeeds(db.Append(ctx, addressOf("member-4", "2027-03-01T10:00:00Z")))(t)
+}
+
+func TestRemovalsStopNoClaims(t *testing.T) {
+	c := newClub(t, 1, memberRules+"unique: {email: .email | ascii_downcase}") // it fails without an address
+	define(t, c.Client, firn.UpcasterDefinition, "personal", `{upcaster: personal, personal: [{type: AddressSet, subject: member, replace: {/email: null}}]}`)
+	c.accepts(addressOf("member-1", "a"), addressOf("member-2", "b"))
+	c.accepts(visitOf("member-1"))
+	c.change("member-1", firn.Truncate{Before: 1})
+	succeeds(c.Erase(t.Context(), firn.EraseRequest{Subject: "member:member-2"}))(t)
+	c.accepts(addressOf("member-3", "a"), addressOf("member-4", "b"))
 }
 
 func TestUniqueIsRefusedWhileAStreamHasRetention(t *testing.T) {

@@ -70,11 +70,12 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	s, before, hasWork := c.newConstraintSearch(c.after.folds[f.Name]), c.before.folds[f.Name], false
 	defer s.claims.holders.Clear()
 	s.asBefore = c.Evidence[f.Name].keepsVerdicts()
+	s.claims.weak, s.claims.moves = c.newUniques(s.fold), before != nil && before.Lenient() && !s.fold.Lenient()
 	for _, constraint := range s.fold.AllConstraints() {
 		name := constraint.Name
 		if !slices.Contains(before.AllConstraints(), constraint) || !slices.Equal(before.ConstraintTypes(name), s.fold.ConstraintTypes(name)) {
 			s.isNew[name] = true
-		} else if !c.recomputes(f) && !c.Check {
+		} else if isMoved := s.claims.moves && constraint.Type == firn.UniqueConstraint; !c.recomputes(f) && !isMoved && !c.Check {
 			continue
 		}
 		hasWork = true
@@ -85,6 +86,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 			s.names, s.broken[name] = append(s.names, name), &streamCount{}
 		}
 	}
+	s.asBefore = s.asBefore || !c.recomputes(f) && len(s.isNew) == 0
 	if !hasWork || s.fold.CheckNumbers() != nil { // the store refuses binary numbers
 		return nil
 	}

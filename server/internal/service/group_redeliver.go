@@ -82,7 +82,7 @@ func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Red
 		return nil, cmp.Or(err, noGroup(name))
 	}
 	if which.Where != "" {
-		if r.where, err = jq.CompileNew(which.Where, "$event"); err != nil {
+		if r.where, err = jq.CompileCondition(which.Where, "$event"); err != nil {
 			return nil, err
 		}
 		r.spelling = namecheck.NewChecker(&namecheck.Expression{Name: "the condition", Program: r.where, OnData: true})
@@ -109,7 +109,7 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 		exists, err := r.read(ctx, q)
 		switch {
 		case noevents.Is(err) && len(r.Streams) == 0: // the group's own stream
-		case errors.Is(err, firn.ErrTooLarge):
+		case errors.Is(err, firn.ErrTooLarge), errors.Is(err, firn.ErrProgram):
 			return nil, cmp.Or(r.checkSpelling(), err)
 		case err != nil:
 			return nil, err

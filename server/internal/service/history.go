@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot/history"
@@ -98,11 +99,12 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 		if err != nil {
 			return err
 		}
-		search := p.Bisect
-		if q.Scan {
-			search = p.Scan
+		b, err = p.Bisect(ctx, condition)
+		if errors.Is(err, firn.ErrProgram) {
+			if slips := l.misspeltIn(ctx, q.Where, p); slips != nil {
+				return firn.Errorf(firn.ErrProgram, "%v; %s", err, slips[0])
+			}
 		}
-		b, err = search(ctx, condition)
 		if neverChanges := b.Changes == 0 && (b.AtStart || !b.Found); neverChanges && err == nil {
 			state.Warnings = l.misspeltIn(ctx, q.Where, p)
 		}

@@ -11,6 +11,11 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
 )
 
 // A definition from before command.VersionCheckedRules keeps its meaning until a deployment moves it,
@@ -41,8 +46,41 @@ func (b *source) succeeding(e *engine.Engine, change *definitionChange) ([]byte,
 	}
 	next := b.rules(change.class)
 	dryrun.Succession{BeforeVersion8: e.ClusterVersion() < command.VersionCheckedRules, Moves: change.deployed}.Complete(next, earlier...)
+	if next.Lenient {
+		if err := checkLenient(next); err != nil {
+			return nil, err
+		}
+	}
 	b.Checked, b.SnapshotsOf = !next.Lenient, next.SnapshotsOf
 	return json.Marshal(b)
+}
+
+// checkLenient refuses a definition that a node of release 0.6 could not read.
+func checkLenient(d *firn.Definition) error {
+	var programs []*jq.Program
+	switch d.Class {
+	case firn.FoldDefinition:
+		if fold, err := snapshot.ParseStored(d); err == nil {
+			programs = fold.Programs()
+			for _, constraint := range namecheck.ConstraintsOf(fold) {
+				programs = append(programs, constraint.Program)
+			}
+		}
+	case firn.UpcasterDefinition:
+		if u, err := upcaster.ParseStored(d); err == nil {
+			programs = u.Programs()
+		}
+	default:
+		if view, err := definition.Parse(d.Source, false); err == nil {
+			programs = view.OwnPrograms()
+		}
+	}
+	for _, p := range programs {
+		if err := p.CheckLenient(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // lenientWarnings lists the definitions that wait for the upgrade step.

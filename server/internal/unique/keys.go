@@ -25,10 +25,10 @@ const (
 	indexFormat = 1
 )
 
-// BuildID is a hash of all that the values of a category's streams depend on.
+// BuildID is a hash of all that the values of a category's streams depend on, except [Source.Meaning].
 type BuildID [8]byte
 
-// IDOf returns the id for a fold. version is its own together with that of its upcasters.
+// IDOf returns the id for a fold. version is its own together with that of its upcasters, as its snapshots have it.
 func IDOf(fold *snapshot.Declared, version firn.FoldVersion) BuildID {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q %x %q", indexFormat, fold.Category(), version[:], fold.Unique()))
 	return BuildID(sum[:])

@@ -44,6 +44,14 @@ func (d *Definition) compile(r *strictyaml.Reader, n *strictyaml.Node, field str
 	return program.ForColumns(jq.Columns{}, d.Inherited)
 }
 
+// OwnPrograms returns all jq expressions of the view, without those of a fold that it names.
+func (d *Definition) OwnPrograms() []*jq.Program {
+	if d.rules == nil {
+		return d.routingPrograms()
+	}
+	return append(d.routingPrograms(), d.rules.Programs()...)
+}
+
 // routingPrograms returns the programs that decide into which rows an event goes.
 func (d *Definition) routingPrograms() (all []*jq.Program) {
 	if d.key != nil {
