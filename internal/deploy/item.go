@@ -72,6 +72,9 @@ func (i *Item) absent() bool { return i.Text == nil }
 func (i *Item) isLenient() bool { return i.stored != nil && i.stored.Lenient }
 
 func (i *Item) definition() firn.Definition {
+	if i.stored != nil {
+		return *i.stored
+	}
 	return firn.Definition{Class: classes[i.Kind], Name: i.Name, Source: i.source}
 }
 

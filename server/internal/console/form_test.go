@@ -26,7 +26,11 @@ func (r reply) submit(changes ...string) reply {
 		values.Set(f[1]+f[3], html.UnescapeString(f[2]+f[4]))
 	}
 	for i := 0; i < len(changes); i += 2 {
-		values.Set(changes[i], changes[i+1])
+		if changes[i] == "accept" { // one for each checkbox
+			values.Add(changes[i], changes[i+1])
+		} else {
+			values.Set(changes[i], changes[i+1])
+		}
 	}
 	sent := r.user.post(form[1], values)
 	if sent.StatusCode == http.StatusSeeOther {

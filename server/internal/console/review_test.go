@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -15,14 +16,25 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-const stalePlan = "has changed since you saw the plan"
+const stalePlan = "the plan has changed since you saw it"
+
+var checkbox = regexp.MustCompile(`name="accept" value="([^"]*)"`)
+
+// confirm ticks every checkbox of a review, and saves.
+func (r reply) confirm(changes ...string) reply {
+	r.user.Helper()
+	for _, box := range checkbox.FindAllStringSubmatch(r.html, -1) {
+		changes = append(changes, "accept", box[1])
+	}
+	return r.submit(append(changes, "do", "confirm")...)
+}
 
 // save goes through the review of a definition, and again if a parallel test has changed another one.
 func (r reply) save(changes ...string) reply {
 	r.user.Helper()
-	r = r.submit(append(changes, "do", "save")...).has("until you confirm").submit("do", "confirm")
+	r = r.submit(append(changes, "do", "save")...).has("until you confirm").confirm()
 	for strings.Contains(r.text, stalePlan) {
-		r = r.submit("do", "confirm")
+		r = r.confirm()
 	}
 	return r
 }
@@ -45,32 +57,35 @@ func TestReview(t *testing.T) {
 	form := u.get(definition).has(managed).lacks("changed since").follow("Edit").has(managed)
 	asked := form.submit("source", wrong, "do", "save").has(managed, "1 harmful effect", "86340", "113714", "firn fold rollback wallet 1")
 	asked.submit("do", "edit").has(managed, "+=", "Try it")
-	asked.submit("do", "save-all").has("113714", "Save anyway")
-	asked.submit("source", wrong+"# unseen", "do", "confirm").is(http.StatusConflict).has(stalePlan)
+	asked.submit("do", "confirm").is(http.StatusConflict).has("not accepted all", "Accept states:fold/wallet", "Save anyway")
+	asked.confirm("source", wrong+"# unseen").is(http.StatusConflict).has(stalePlan)
 	form.submit("source", "{fold: wallet, absent: true}", "do", "save").is(http.StatusBadRequest)
 	u.define(firn.ViewDefinition, "balances", "{view: balances, category: wallet, fold: wallet, columns: {balance: integer}}")
-	asked = asked.submit("do", "confirm").is(http.StatusConflict).has(stalePlan, "view balances")
+	asked = asked.confirm().is(http.StatusConflict).has(stalePlan, "view balances")
 	u.get(definition).lacks("Version 2")
 	for range 2 {
-		asked.submit("do", "confirm").has("Version 2", managed, "changed since").lacks("Version 3")
+		asked.confirm().has("Version 2", managed, "changed since").lacks("Version 3")
 	}
 
 	rollback := u.get(definition+"&version=1").follow("Edit from this version").submit("do", "save").has("86340", "rollback wallet 2")
 	u.define(firn.FoldDefinition, "wallet", wrong+"# theirs")
-	rollback.submit("do", "confirm").is(http.StatusConflict).has("# theirs", "Replace version 3")
+	rollback.confirm().is(http.StatusConflict).has("# theirs", "Replace version 3")
 	u.get(definition).lacks("Version 4")
 
 	api := http.NewServeMux()
 	api.Handle("/", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: cluster.HTTP(0)}))
 	api.HandleFunc("/v1/checks/plan", func(w http.ResponseWriter, _ *http.Request) {
+		for _, progress := range []string{"fold product: 10%", "fold product: 60%"} {
+			w.Header().Set("Firn-Progress", progress)
+			w.WriteHeader(http.StatusProcessing)
+		}
 		http.Error(w, `{"kind":"timeout","detail":"time ran out"}`, http.StatusGatewayTimeout)
 	})
 	slow := httptest.NewServer(console.New(api, nil, nil))
 	defer slow.Close()
 	u.base = slow.URL + "/console/"
-	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", "firn fold delete product")
-	u.get("definition?kind=folds&name=product").is(http.StatusNotFound)
-	asked.submit("do", "confirm").has("Version 1").lacks("Managed by")
+	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", "firn fold delete product", "product: 60%")
+	asked.check(strings.Count(asked.html, "<main") == 1 && !strings.Contains(asked.html, `value="confirm"`), "one page, which cannot be confirmed")
 }
 
 func TestWeakeningNeedsItsPlan(t *testing.T) {
@@ -84,8 +99,21 @@ func TestWeakeningNeedsItsPlan(t *testing.T) {
 	u.define(firn.FoldDefinition, "wallet", plain+"permanent: true\n")
 
 	asked := u.get(definition).follow("Edit").submit("source", plain, "do", "save").has("no longer makes the category wallet permanent", "Save anyway")
-	asked.submit("weaken", "", "do", "confirm").is(http.StatusBadRequest).has("would weaken")
-	asked.submit("do", "confirm").has("Version 2")
+	asked.submit("do", "confirm").is(http.StatusConflict).has("not accepted all")
+	asked.confirm().has("Version 2")
+}
+
+func TestEachLikelyMistakeHasItsCheckbox(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	u.write("wallet-1", `{"cents":1}`)
+	const view = "{view: wallet, category: wallet, on: {Noted: .n = $event.data.cent | .m = $event.data.centz}, columns: {n: integer, m: integer}}"
+	asked := u.get("editor?kind=views").submit("source", view, "do", "save").has("likely mistake", "did you mean", "Save anyway")
+	boxes := checkbox.FindAllStringSubmatch(asked.html, -1)
+	asked.check(len(boxes) > 1, "several checkboxes")
+	asked.submit("accept", boxes[0][1], "do", "confirm").is(http.StatusConflict)
+	asked.confirm().has("Version 1")
 }
 
 func TestATrialForgetsNoUpcaster(t *testing.T) {

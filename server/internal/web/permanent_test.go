@@ -23,13 +23,13 @@ func TestWeakeningAFoldMustBeAskedFor(t *testing.T) {
 	d.send(put, source(permanent+" # the same protections")).wants(t, 200)
 	d.send("POST /v1/stream/delete", `{"stream":"a-1"}`).wants(t, 400, "permanent")
 
-	d.send(put, source(plain)).wants(t, 400, "would weaken")
-	d.send(put, with(`"force":true`)).wants(t, 400, "would weaken")
-	d.send("DELETE /v1/definitions/folds/a", "").wants(t, 400, "would weaken")
-	d.send(put, with(`"weaken":true`)).wants(t, 200)
+	names := d.send(put, source(plain)).wants(t, 400, "no longer makes").unaccepted(t)
+	d.send(put, with(`"force":true`)).unaccepted(t)
+	d.send("DELETE /v1/definitions/folds/a", "").unaccepted(t)
+	d.send(put, accepting(plain, names...)).wants(t, 200)
 
 	d.send(put, source(permanent)).wants(t, 200)
-	d.send("DELETE /v1/definitions/folds/a?weaken=true", "").wants(t, 200)
+	d.send("DELETE /v1/definitions/folds/a?accept="+names[0], "").wants(t, 200)
 	d.send("POST /v1/stream/delete", `{"stream":"a-1"}`).wants(t, 200)
 }
 
@@ -37,11 +37,11 @@ func TestUpcastingUnderConstraintsMustBeAskedFor(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
 	const put = "PUT /v1/definitions/upcasters/u"
-	tenfold := source("{upcaster: u, steps: [{type: T, from: 1, to: 2, jq: .n *= 10}]}")
+	const tenfold = "{upcaster: u, steps: [{type: T, from: 1, to: 2, jq: .n *= 10}]}"
 	d.send("PUT /v1/definitions/folds/a", source("{fold: a, category: a, on: {T: .n += $event.data.n}, constraints: {covered: .n >= 0}}")).wants(t, 200)
-	d.send(put, tenfold).wants(t, 400, "upcast differently")
-	d.send(put, strings.Replace(tenfold, "{", `{"weaken":true,`, 1)).wants(t, 200)
-	d.send(put, tenfold).wants(t, 200)
-	d.send("DELETE /v1/definitions/upcasters/u", "").wants(t, 400, "upcast differently")
-	d.send("DELETE /v1/definitions/upcasters/u?weaken=true", "").wants(t, 200)
+	names := d.send(put, source(tenfold)).wants(t, 400, "upcast differently").unaccepted(t)
+	d.send(put, accepting(tenfold, names...)).wants(t, 200)
+	d.send(put, source(tenfold)).wants(t, 200)
+	names = d.send("DELETE /v1/definitions/upcasters/u", "").wants(t, 400, "upcast differently").unaccepted(t)
+	d.send("DELETE /v1/definitions/upcasters/u?accept="+strings.Join(names, ","), "").wants(t, 200)
 }
