@@ -35,7 +35,9 @@ func tryWithinCap(t *testing.T, text string) (err error) {
 	if _, err := store.Append(t.Context(), firn.To("cart-7", firn.Any, firn.Draft{Type: "A", Data: []byte(`{"a":1}`)})); err != nil {
 		t.Fatal(err)
 	}
-	noViews := func(*firn.Definition, map[string]*snapshot.Declared) (*dryrun.Follower, error) { return nil, firn.ErrUnsupported }
+	noViews := func(*firn.Definition, map[string]*snapshot.Declared) (*dryrun.Follower, error) {
+		return nil, firn.ErrUnsupported
+	}
 	parsers := deploy.Parsers{View: noViews, Group: func(g firn.Group) (firn.Group, error) { return g, nil }}
 	allocated := testenv.Allocated(func() {
 		if _, err = deploy.Load([]deploy.File{{Path: "a.yaml", Text: []byte(text)}}, parsers); err == nil {

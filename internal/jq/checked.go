@@ -4,7 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
+)
+
+const (
+	typesAdvice      = "convert one, as in (… | tonumber)"
+	roundAdvice      = "round on purpose, as in (… | round(2))"
+	realColumnAdvice = ", or use a real column"
 )
 
 // Checked returns the program as it computes from cluster version 8 on. It gives the results of
@@ -52,15 +57,6 @@ func missingValue(name string) string {
 	return fmt.Sprintf("%s is missing or null; if it is optional, give it a default, as in (… // 0), or test it with == null", name)
 }
 
-// WithoutValues returns the end of an error's text, from the expression on, if it is about a missing value.
-// That quotes only the expression. Any other error may quote data, and gives "". Errors reach the caller as text.
-func WithoutValues(text string) string {
-	if i := strings.LastIndex(text, "the jq expression "); i >= 0 && strings.HasSuffix(text, missingValue("")) {
-		return text[i:]
-	}
-	return ""
-}
-
 // orderFault also looks into an array, which is how jq orders by several values.
 func orderFault(name string, v any) string {
 	if v == nil {
@@ -96,7 +92,7 @@ func sortFault(name string, v any) string {
 func (m *machine) mixesTypes(l, r any) bool { return m.checked && typeOf(l) != typeOf(r) }
 
 func mixedTypes(l, r any) string {
-	return fmt.Sprintf("cannot compare %s with %s, because their types differ; convert one, as in (… | tonumber)", kindOf(l), kindOf(r))
+	return fmt.Sprintf("cannot compare %s with %s, because their types differ; %s", kindOf(l), kindOf(r), typesAdvice)
 }
 
 // checkDigits fails a checked run that has lost digits. It gets the result before it was settled.
@@ -107,15 +103,12 @@ func (m *machine) checkDigits(result any) error {
 	fields, _ := result.(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if m.storesInexact(map[string]any{name: fields[name]}) {
-			return fmt.Errorf("the field %.64q would lose digits, as 10 / 3 does; round it, as in (… | round(2))%s", name, m.realColumnAdvice())
+			advice := roundAdvice
+			if len(m.columns) > 0 {
+				advice += realColumnAdvice
+			}
+			return fmt.Errorf("the field %.64q would lose digits, as 10 / 3 does; %s", name, advice)
 		}
 	}
 	return errLostDigits
-}
-
-func (m *machine) realColumnAdvice() string {
-	if len(m.columns) == 0 {
-		return ""
-	}
-	return ", or keep it in a real column"
 }

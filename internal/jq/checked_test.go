@@ -90,7 +90,7 @@ func TestCheckedFails(t *testing.T) {
 
 func TestCheckedKeepsDigits(t *testing.T) {
 	for text, want := range map[string]string{
-		`.share = 10 / 3`:                  `the field "share" would lose digits, as 10 / 3 does; round it`,
+		`.share = 10 / 3`:                  `the field "share" would lose digits, as 10 / 3 does; round on purpose`,
 		`.n += 1 | .list += [.n / 7]`:      `the field "list" would lose digits`,
 		`{root: (.n | sqrt)}`:              `the field "root" would lose digits`,
 		`.name = "\($event.data.cents/3)"`: "digits that were lost",

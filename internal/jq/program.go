@@ -254,7 +254,12 @@ func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)
 	}()
 	result, fault := run(m)
 	if fault != nil {
-		return nil, false, p.runError(ctx, fault)
+		err := p.runError(ctx, fault)
+		if report, ok := ctx.Value(refusalsKey{}).(func(error)); ok && p.mayRefuse && errors.Is(err, firn.ErrProgram) {
+			report(err)
+			return p.Unchecked().onMachine(ctx, run)
+		}
+		return nil, false, err
 	}
 	if m.rounded {
 		noteRounding(ctx)

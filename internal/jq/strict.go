@@ -73,7 +73,7 @@ func (s *State) read(ctx context.Context, p *Program, values []any, finish finis
 	return result, err
 }
 
-var errLostDigits = errors.New("its result depends on digits that were lost, as in 10 / 3; round on purpose, as in (… | round(2))")
+var errLostDigits = errors.New("its result depends on digits that were lost, as in 10 / 3; " + roundAdvice)
 
 func (m *machine) exactResult(result any) (any, error) {
 	result, err := m.settled(result)

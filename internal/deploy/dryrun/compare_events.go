@@ -26,7 +26,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		}
 		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
 		var changes Finding
-		var first firstFailure
+		var first failures
 		var repaired uint64
 		var named, stepped bool // some event has a type whose steps change; a step applies to such an event
 		untagged := c.newLostTags(category)

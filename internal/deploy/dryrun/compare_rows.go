@@ -92,6 +92,7 @@ type replay struct {
 
 func (c *comparison) newReplay(t *tally, part *partition) *replay {
 	r := &replay{c, [2]rows{newRows(t.before, part), newRows(t.after, part)}, t, map[string]*rowPast{}}
+	r.rows[1].failures = &t.failures
 	r.rows[0].observer, r.rows[1].observer = t.observer.deployed, t.observer
 	return r
 }

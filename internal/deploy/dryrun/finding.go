@@ -1,12 +1,8 @@
 package dryrun
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
-
-	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jq"
 )
 
 // FindingKind says what a [Finding] is about. Programs read these words.
@@ -60,30 +56,6 @@ func (f *Finding) String() string {
 		return fmt.Sprintf("%s, in a sample: %s", f.Subject, f.Text)
 	}
 	return f.Subject + ": " + f.Text
-}
-
-// firstFailure is the one with the lowest position, which a finding quotes.
-type firstFailure struct {
-	at  firn.Position
-	err error // nil: there is none
-}
-
-func (f *firstFailure) add(at firn.Position, err error) {
-	if f.err == nil || at < f.at || at == f.at && err.Error() < f.err.Error() {
-		f.at, f.err = at, err
-	}
-}
-
-// describe returns the end of the finding's text.
-func (f *firstFailure) describe(withValues bool) string {
-	if f.err == nil {
-		return ""
-	}
-	text := f.err.Error()
-	if !withValues {
-		text = cmp.Or(jq.WithoutValues(text), "it may quote stored values, so only --examples shows it")
-	}
-	return fmt.Sprintf("; the first error is at @%d: %s", f.at, text)
 }
 
 // Count writes a number with its noun.

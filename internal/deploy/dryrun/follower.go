@@ -128,6 +128,7 @@ type rows struct {
 	targets    []Target       // of the last event
 
 	observer     *observer  // may be nil
+	failures     *failures  // likewise
 	part         *partition // nil: they are all
 	hasForgotten bool       // remembered may lack a stream
 }
@@ -142,7 +143,8 @@ type row struct {
 	state     Row
 	failure   error
 	failedAt  firn.Position
-	place     int // among the rows of its last event
+	goesOn    bool // it has failed, and state still follows the events; see failures.stepPast
+	place     int  // among the rows of its last event
 	events    uint64
 	isPartial bool // it is a stream whose first events are hidden
 
@@ -219,5 +221,9 @@ func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string)
 	default:
 		w.failure = w.state.Step(ctx, e, t.Input)
 	}
-	return w, w.failure != nil && !failedBefore
+	failsNow = w.failure != nil && !failedBefore
+	if failsNow || w.goesOn {
+		w.goesOn = s.failures.stepPast(ctx, w.state, e, t.Input)
+	}
+	return w, failsNow
 }

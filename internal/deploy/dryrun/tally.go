@@ -30,9 +30,9 @@ type tally struct {
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	examples exampleList
 
-	firstFailure firstFailure
-	gained       uint64      // rows with a value in a new column or field
-	firstGain    exampleList // at most one of them
+	failures  failures
+	gained    uint64      // rows with a value in a new column or field
+	firstGain exampleList // at most one of them
 }
 
 // example is a row that differs. Those with the lowest rank and key are shown.
@@ -67,7 +67,7 @@ func (l *exampleList) add(rank exampleRank, key, text string) {
 
 func (t *tally) addFailure(w *row) {
 	t.failed++
-	t.firstFailure.add(w.failedAt, w.failure)
+	t.failures.add(w.failedAt, w.failure)
 	t.examples.add(rankFailed, w.key, fmt.Sprintf("fails at @%d: %s", w.failedAt, clip(w.failure.Error())))
 }
 
@@ -188,7 +188,7 @@ func (t *tally) finding() Finding {
 	if t.keyless > 0 {
 		parts = append(parts, fmt.Sprintf(`it would skip %s with a rule but no key; end the key with "// empty" if that is intended`, Count(t.keyless, "event")))
 	}
-	f.Text = strings.Join(parts, "; ") + t.firstFailure.describe(t.examples.most > 0)
+	f.Text = strings.Join(parts, "; ") + t.failures.describe(t.examples.most > 0)
 	return f
 }
 
