@@ -136,7 +136,7 @@ func TestAMovedFoldUsesOldSnapshotsOnlyForHiddenEvents(t *testing.T) {
 	s := startUpgradedStore(t)
 	plan := s.apply(lenientFiles, "--dry-run")
 	_, fingerprint, _ := strings.Cut(plan.Out, "--plan ")
-	s.apply(lenientFiles, "--plan", strings.TrimSpace(fingerprint)).Want(t, 0)
+	s.apply(lenientFiles, "--plan", strings.Fields(fingerprint)[0]).Want(t, 0)
 
 	s.wantCents("till-1", 101)
 	s.run("state", "till-2").Want(t, exitOther, "revision 0", "$event.data.cents is missing or null")
