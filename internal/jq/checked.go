@@ -88,8 +88,21 @@ func sortFault(name string, v any) string {
 	return orderFault(name, v)
 }
 
-// mixesTypes reports whether a checked program must not put two values in order.
-func (m *machine) mixesTypes(l, r any) bool { return m.checked && typeOf(l) != typeOf(r) }
+// mixesTypes reports whether a checked program must not put two values in order. Of arrays, the first
+// items that differ decide.
+func (m *machine) mixesTypes(l, r any) bool {
+	if !m.checked {
+		return false
+	}
+	left, _ := l.([]any)
+	right, _ := r.([]any)
+	for i := range min(len(left), len(right)) {
+		if m.compare(left[i], right[i], forKeys) != 0 {
+			return typeOf(left[i]) != typeOf(right[i])
+		}
+	}
+	return typeOf(l) != typeOf(r)
+}
 
 func mixedTypes(l, r any) string {
 	return fmt.Sprintf("cannot compare %s with %s, because their types differ; %s", kindOf(l), kindOf(r), typesAdvice)

@@ -77,12 +77,46 @@ func TestCheckedFails(t *testing.T) {
 		`.sum = "0" + "19"`:                                       `"0" + "19" joins text`,
 		`.big = ($event.data.net + $event.data.tax > "5")`:        "joins text",
 		`.sum = ([$event.data.net, $event.data.tax] | add)`:       "joins text",
+		`.a = ($event.data.id | @uri)`:                            "$event.data.id is missing",
+		`.a = ($event.data | {total: (.total + .cents)})`:         ".total is missing",
+		`.hi = ([.hi, $event.data.amount] | max)`:                 "$event.data.amount is missing",
+		`.hi = ([.high, $event.data.cents] | max)`:                ".high is missing",
+		`.small = ([1, $event.data.net] < [1, 50])`:               "because their types differ",
 		`.sum = $event.data.net * 2`:                              "joins text",
 	} {
 		for _, numbers := range []firn.Numbers{firn.DecimalNumbers, firn.BinaryNumbers} {
 			got, _, err := runChecked(t, numbers, text, checkedState)
 			if !errors.Is(err, firn.ErrProgram) || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s with %s numbers: got %s and %v, want %q", text, numbers, got, err, want)
+			}
+		}
+	}
+}
+
+func TestCheckedKeysHaveOneType(t *testing.T) {
+	for _, function := range []string{"sort_by", "min_by", "max_by"} {
+		got, _, err := runChecked(t, firn.DecimalNumbers, `.a = ([{k: "100"}, {k: 500}] | `+function+`(.k))`, checkedState)
+		if err == nil || !strings.Contains(err.Error(), "because their types differ") {
+			t.Errorf("%s: got %s and %v", function, got, err)
+		}
+	}
+}
+
+// An event that is accepted, and fails when it is read, blocks its stream and all unique values.
+func TestStrictRefusesWhatCheckedFailsFor(t *testing.T) {
+	for _, text := range []string{
+		`.a = ([.name, .middle // null] | join(" "))`, `.a = "\(.tip // null)"`, `.a = (.tip // null | length)`, `.a = (.tip // null | @uri)`,
+		`.a = ({b: null} | map_values(tostring))`, `.a = ([["b", null], ["a", 1]] | sort)`, `.a = ([1, .tip // null] < [2, 1])`,
+	} {
+		p, err := Compile(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		strict, _ := p.Checked().Strict()
+		for _, form := range []*Program{p.Checked(), strict} {
+			s, _ := DecodeState([]byte(checkedState))
+			if err := s.Run(t.Context(), form); err == nil || strings.Contains(err.Error(), presentGuard) {
+				t.Errorf("%s, strict %t: got %s and %v", text, form == strict, s.Encode(), err)
 			}
 		}
 	}
@@ -121,6 +155,8 @@ func TestCheckedAllowsOrdinaryWork(t *testing.T) {
 		`.a = "0" + $event.data.month`, `.a = "+" + $event.data.net + $event.data.tax`, `.a = $event.data.net + "." + $event.data.tax`,
 		`.a = "\($event.data.net)\($event.data.tax)"`, `.a = .name + $event.data.net`, `.a = $event.data.net + "-" + $event.data.tax`,
 		`def length: 7; .a = (null | length)`, `.a = (try error("no \($event.data.tip)") catch .)`,
+		`.hi = ([.hi, $event.data.cents] | max)`, `.n |= ([., 1] | max)`, `.recent = [1] + .recent`, `{"count": (.count + 1)}`, `{c: {d: (.c.d + 1)}}`,
+		`. + {count: (.count + 1)}`, `. += {count: (.count + 1)}`, `.a = ([["a", 1], ["b", "c"]] | sort)`, `.a = ([{k: 1}, {k: "a"}] | group_by(.k))`,
 		`.a = 10 / 4`, `(.list[] | select(. > 1)) += 1`, `del(.list[] | select(. > 1))`, `.a = (.list | sort[0])`, `.a = -.n`,
 	} {
 		for _, numbers := range []firn.Numbers{firn.DecimalNumbers, firn.BinaryNumbers} {
@@ -148,6 +184,7 @@ func TestAddsDefaults(t *testing.T) {
 		{`.n += $e.price * $e.qty`, `.n += $e.price * ($e.qty // 1)`, true},
 		{`.n += ($e.l | map(.a) | add)`, `.n += ($e.l | map(.a // 0) | add // 0)`, true},
 		{`.n += ($e.l | length)`, `.n += ($e.l // [] | length)`, true},
+		{`.n = .n + $e.tip`, `.n = (.n // 0) + ($e.tip // 0)`, true},
 		{`.l += $e.l`, `.l += ($e.l // [])`, true},
 		{`.a = ($e.n < 50)`, `.a = (($e.n // 0) < 50)`, true},
 		{`.a = ($e.n > 0)`, `.a = (($e.n // 0) > 0)`, true},

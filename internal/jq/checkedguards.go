@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,47 +34,54 @@ type neededValue struct {
 // inputGuards has the guard for each function that needs its input.
 var inputGuards = map[string]string{
 	"length/0": presentGuard, "tostring/0": presentGuard,
+	"@text": presentGuard, "@uri": presentGuard, "@html": presentGuard, "@sh": presentGuard, "@base64": presentGuard,
 	"add/0": summandsGuard, "join/1": summandsGuard, "min/0": sortableGuard, "max/0": sortableGuard, "sort/0": sortableGuard,
 }
 
 // operandFinder finds what needs a guard. It changes nothing.
 type operandFinder struct {
 	operands []neededValue
-	calls    []*gojq.Term          // of the functions in inputGuards
+	calls    map[*gojq.Term]string // the guard for each call of a function in inputGuards
 	inputs   map[*gojq.Term]string // names the input of some calls
-	mayStart map[*gojq.Query]bool  // sums whose left side is the value that they replace, as in .n = .n + 1
+	mayStart map[*gojq.Query]bool  // operands that the result replaces, as in .n = .n + 1
 	defined  map[string]bool       // by the expression itself, in any scope
 }
 
 func findOperands(q *gojq.Query) *operandFinder {
-	f := &operandFinder{inputs: map[*gojq.Term]string{}, mayStart: map[*gojq.Query]bool{}, defined: map[string]bool{}}
+	f := &operandFinder{calls: map[*gojq.Term]string{}, inputs: map[*gojq.Term]string{}, mayStart: map[*gojq.Query]bool{}, defined: map[string]bool{}}
 	f.replaces(q, ".")
 	f.query(q)
 	return f
 }
 
-// guardOperands changes an expression in place, and reports whether it has inserted a guard.
-func guardOperands(q *gojq.Query) bool {
+// guardOperands changes an expression in place, and reports whether it has inserted a guard. A strict
+// program needs these guards too: an event that it accepts must not fail when it is read.
+func guardOperands(q *gojq.Query, strict bool) bool {
 	f := findOperands(q)
-	operands := slices.DeleteFunc(f.operands, func(o neededValue) bool { return !mayBeNull(o.query, o.use) })
+	operands := slices.DeleteFunc(f.operands, func(o neededValue) bool {
+		return f.mayStart[o.query] && o.use != compared || !mayBeNull(o.query, o.use)
+	})
 	names := make([]string, len(operands))
 	for i, o := range operands {
 		names[i] = nameOf(withoutParentheses(o.query))
 	}
-	for i, o := range operands {
-		inner, guard := *o.query, presentGuard
-		if o.use == compared {
-			guard = orderedGuard
-		}
-		*o.query = *guarded(&inner, guard, names[i])
+	if strict {
+		insertGuards(q)
 	}
-	for _, t := range f.calls {
-		name, isNamed := f.inputs[t]
-		if !isNamed {
-			name = "the input of " + t.Func.Name
+	for i, o := range operands {
+		switch inner := *o.query; {
+		case f.mayStart[o.query]: // a maximum
+			*o.query = gojq.Query{Term: term(&gojq.Query{Left: &inner, Op: gojq.OpAlt, Right: callOf("empty")})}
+		case o.use == compared:
+			*o.query = *guarded(&inner, orderedGuard, names[i])
+		case withoutGuard(o.query) == o.query:
+			*o.query = *guarded(&inner, presentGuard, names[i])
 		}
-		call := &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: t.Func}}
-		t.Type, t.Func, t.Query = gojq.TermTypeQuery, nil, pipe(callOf(inputGuards[signature(t.Func.Name, len(t.Func.Args))], literal(name)), call)
+	}
+	for t, guard := range f.calls {
+		call := *t
+		call.SuffixList = nil
+		*t = gojq.Term{Type: gojq.TermTypeQuery, Query: pipe(callOf(guard, literal(f.inputs[t])), &gojq.Query{Term: &call}), SuffixList: t.SuffixList}
 	}
 	return len(operands)+len(f.calls) > 0
 }
@@ -116,19 +124,15 @@ func (f *operandFinder) query(q *gojq.Query) {
 	}
 	switch q.Op {
 	case gojq.OpAdd:
-		if !f.mayStart[q] {
-			f.add(summand, q, q.Left)
-		}
+		f.add(summand, q, q.Left)
 		if q.Right.Term == nil || q.Right.String() != "$event.data" { // an event may have no data
 			f.add(summand, q, q.Right)
 		}
 	case gojq.OpUpdateAdd:
+		f.replaces(q.Right, q.Left.String())
 		f.add(summand, q, q.Right)
 	case gojq.OpSub, gojq.OpMul, gojq.OpDiv, gojq.OpMod, gojq.OpUpdateSub, gojq.OpUpdateMul, gojq.OpUpdateDiv, gojq.OpUpdateMod:
-		if !f.mayStart[q] {
-			f.add(factor, q, q.Left)
-		}
-		f.add(factor, q, q.Right)
+		f.add(factor, q, q.Left, q.Right)
 	case gojq.OpLt, gojq.OpLe, gojq.OpGt, gojq.OpGe:
 		f.add(compared, q, q.Left, q.Right)
 	case gojq.OpAssign:
@@ -145,16 +149,20 @@ func (f *operandFinder) query(q *gojq.Query) {
 	f.query(q.Right)
 }
 
-// replaces notes that the result of q takes the place of a value. A sum may then begin with that value, as += does.
+// replaces notes that the result of q takes the place of a value. A sum or a maximum may then begin with that value, as += does.
 func (f *operandFinder) replaces(q *gojq.Query, value string) {
 	if q == nil {
 		return
 	}
 	switch q = withoutParentheses(q); {
 	case q.Op == gojq.OpAdd || q.Op == gojq.OpMul && value == ".": // the latter fails by itself, and must stay an edit
-		left := withoutParentheses(q.Left)
-		f.mayStart[q] = left.Term != nil && left.String() == value
-		f.replaces(left, value)
+		f.startsWith(value, q.Left, q.Right)
+	case q.Op == gojq.OpPipe && isBare(q.Left, gojq.TermTypeArray) && f.builtin(q.Right.Term) == "max/0":
+		f.startsWith(value, commaList(q.Left.Term.Array.Query)...)
+	case isBare(q, gojq.TermTypeObject):
+		for _, pair := range q.Term.Object.KeyVals {
+			f.replaces(pair.Val, strings.TrimSuffix(value, ".")+"."+cmp.Or(pair.KeyString, &gojq.String{Str: pair.Key}).Str)
+		}
 	case q.Op == gojq.OpSub:
 		f.replaces(q.Left, value)
 	case q.Op == gojq.OpPipe:
@@ -168,6 +176,14 @@ func (f *operandFinder) replaces(q *gojq.Query, value string) {
 		for _, branch := range q.Term.If.Elif {
 			f.replaces(branch.Then, value)
 		}
+	}
+}
+
+func (f *operandFinder) startsWith(value string, operands ...*gojq.Query) {
+	for _, q := range operands {
+		inner := withoutParentheses(q)
+		f.mayStart[q] = inner.Term != nil && inner.String() == value
+		f.replaces(q, value)
 	}
 }
 
@@ -208,6 +224,9 @@ func (f *operandFinder) pipe(left, right *gojq.Query) {
 
 // builtin returns the name/arity of the function that a term calls; "" unless it is one of jq's own.
 func (f *operandFinder) builtin(t *gojq.Term) string {
+	if t != nil && t.Type == gojq.TermTypeFormat && t.Str == nil {
+		return t.Format
+	}
 	if t == nil || t.Type != gojq.TermTypeFunc || strings.HasPrefix(t.Func.Name, "$") {
 		return ""
 	}
@@ -221,6 +240,10 @@ func (f *operandFinder) term(t *gojq.Term) {
 	if t == nil {
 		return
 	}
+	if called := f.builtin(t); inputGuards[called] != "" {
+		name, _, _ := strings.Cut(called, "/")
+		f.calls[t], f.inputs[t] = inputGuards[called], cmp.Or(f.inputs[t], "the input of "+name)
+	}
 	var parts []*gojq.Query
 	switch t.Type {
 	case gojq.TermTypeFunc:
@@ -230,7 +253,6 @@ func (f *operandFinder) term(t *gojq.Term) {
 		parts = t.Func.Args
 	case gojq.TermTypeObject:
 		for _, pair := range t.Object.KeyVals {
-			f.replaces(pair.Val, "."+pair.Key)
 			f.text(pair.KeyString, "")
 			parts = append(parts, pair.KeyQuery, pair.Val)
 		}
@@ -269,17 +291,13 @@ func (f *operandFinder) term(t *gojq.Term) {
 
 // call reports whether the arguments need guards.
 func (f *operandFinder) call(t *gojq.Term) bool {
-	switch called := f.builtin(t); called {
+	switch f.builtin(t) {
 	case "error/1": // its own message must not be hidden
 		return false
 	case "add/1":
 		f.add(summand, nil, t.Func.Args...)
 	case "sort_by/1", "min_by/1", "max_by/1":
 		f.add(compared, nil, commaList(t.Func.Args[0])...)
-	default:
-		if inputGuards[called] != "" {
-			f.calls = append(f.calls, t)
-		}
 	}
 	return true
 }

@@ -122,10 +122,10 @@ func compile(c compiled) (*Program, error) {
 		}
 		return nil, p.invalid(err)
 	}
-	if p.strict {
+	if p.checked {
+		p.mayRefuse = guardOperands(query, p.strict)
+	} else if p.strict {
 		insertGuards(query)
-	} else if p.checked {
-		p.mayRefuse = guardOperands(query)
 	}
 	p.shortcut, p.fragments = shorten(query, variables, p.decimal, p.exact)
 	p.reach, p.named = map[string]*Reach{}, map[string]*Reach{}

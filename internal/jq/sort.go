@@ -139,6 +139,11 @@ func onlyItem(v any) any {
 
 // sorted is sort, unique, min and max, also with _by, and group_by.
 func (m *machine) sorted(function string, values, by []any) any {
+	if ordersOnly := function != "group_by" && !strings.HasPrefix(function, "unique"); ordersOnly {
+		if i := slices.IndexFunc(by, func(v any) bool { return m.mixesTypes(by[0], v) }); i >= 0 {
+			return m.budget.stop("%s", mixedTypes(onlyItem(by[0]), onlyItem(by[i])))
+		}
+	}
 	items, hasTimes := sortItems(values, by)
 	switch function {
 	case "min", "min_by":
