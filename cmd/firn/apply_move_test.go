@@ -62,10 +62,10 @@ func (s upgradedStore) wantCents(stream string, cents int) {
 	}
 }
 
-func (s upgradedStore) saveSnapshot(stream string) {
+func (s upgradedStore) saveSnapshot(foldText, stream string) {
 	s.Helper()
 	db := s.nodes.Dial()
-	fold, err := snapshot.Parse([]byte(strings.Split(lenientFiles, "---\n")[1]), firn.DecimalNumbers)
+	fold, err := snapshot.Parse([]byte(foldText), firn.DecimalNumbers)
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func startUpgradedStore(t *testing.T) upgradedStore {
 	} {
 		s.run("append", e[0], "--type", e[1], "--data", e[2]).Want(t, 0)
 		if e[1] == "Tipped" {
-			s.saveSnapshot(e[0])
+			s.saveSnapshot(strings.Split(lenientFiles, "---\n")[1], e[0])
 		}
 	}
 	s.run("truncate", "till-1", "--before", "2").Want(t, 0)
@@ -129,6 +129,33 @@ func TestAnUpgradeChangesNoAnswerUntilApply(t *testing.T) {
 	}
 	s.apply(withDefaults, "--dry-run", "--exit-code").Want(t, 0)
 	s.apply(strings.Replace(withDefaults, "tip // 0", "tip // 5", 1)).Want(t, exitOther, "would lose truncated or expired events")
+}
+
+func TestThePlanOfAMoveStartsFromTheSnapshotsOfHiddenEvents(t *testing.T) {
+	t.Parallel()
+	const fold = `fold: till
+category: till
+on:
+  Sold: .cents += $event.data.cents | .n += 1
+  Checked: .isLow = (.cents < 50)
+  Closed: .n += 1 | .mean = 10 / .n
+`
+	s := upgradedStore{t, servertest.Spawn(t, 1, "--hold-version=7"), filepath.Join(t.TempDir(), "till.yaml")}
+	s.apply(fold).Want(t, 0)
+	for stream, last := range map[string]string{"till-1": "Checked", "till-2": "Closed"} {
+		for _, typ := range []string{"Sold", "Sold", last} {
+			s.run("append", stream, "--type", typ, "--data", `{"cents":5}`).Want(t, 0)
+			s.saveSnapshot(fold, stream)
+		}
+		s.run("truncate", stream, "--before", "2").Want(t, 0)
+	}
+	s.nodes.Stop(0)
+	s.nodes.Run(0, "--hold-version=8")
+	s.nodes.AwaitServing(0)
+	testenv.Await(t, "a move", func() bool { return strings.Contains(s.apply(fold, "--dry-run").Out, "~ move") })
+
+	// From the initial state, till-1 would fail and till-2 would not.
+	s.apply(fold, "--examples", "3").Want(t, exitOther, "1 fails", "till-2: fails", "would lose digits")
 }
 
 func TestAMovedFoldUsesOldSnapshotsOnlyForHiddenEvents(t *testing.T) {

@@ -28,7 +28,7 @@ type Change struct {
 	// Needed yields the snapshots that cover hidden events. Their State is not used.
 	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
 
-	// Load is [firn.Snapshots.Load]. Only a fold with constraints needs it.
+	// Load is [firn.Snapshots.Load]. Only truncated streams and folds with constraints need it.
 	Load func(context.Context, firn.LoadQuery) (firn.Loaded, error)
 
 	// Working is told what is read next, and gets the progress of that. It may be nil.

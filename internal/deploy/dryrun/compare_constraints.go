@@ -213,13 +213,13 @@ func (s *constraintSearch) replayStream(ctx context.Context, info *firn.StreamIn
 
 // replayFromSnapshot starts from the snapshot that a node will use after the change.
 func (s *constraintSearch) replayFromSnapshot(ctx context.Context, end *streamEnd, info *firn.StreamInfo) error {
-	from, isPartial, err := s.snapshotAt(ctx, info.Name, firn.PositionPoint(s.Head))
+	from, isPartial, err := s.snapshotAt(ctx, s.fold, info.Name, firn.PositionPoint(s.Head))
 	if end.isPartial = isPartial; isPartial || err != nil {
 		return err
 	}
 	if newest := from; from != nil && from.Revision == info.Revision { // the constraints need the last event, and the state before it
 		if isPartial = info.Events == 0 || info.Revision == 0; !isPartial {
-			from, isPartial, err = s.snapshotAt(ctx, info.Name, firn.RevisionPoint(info.Revision-1))
+			from, isPartial, err = s.snapshotAt(ctx, s.fold, info.Name, firn.RevisionPoint(info.Revision-1))
 		}
 		if isPartial || noevents.Is(err) {
 			end.state, end.onlySnapshot = newest.State, true
@@ -233,14 +233,6 @@ func (s *constraintSearch) replayFromSnapshot(ctx context.Context, end *streamEn
 		end.state, q.From = from.State, firn.RevisionPoint(from.Revision+1)
 	}
 	return s.replay(ctx, end.checkedReplay, s.store, q)
-}
-
-func (s *constraintSearch) snapshotAt(ctx context.Context, stream string, bound firn.Point) (_ *firn.Snapshot, isPartial bool, _ error) {
-	ctx, cancel := context.WithCancel(ctx) // its events are not read
-	defer cancel()
-	version := s.after.registry.For(s.fold.Category()).FoldVersion(s.fold.Version(nil))
-	loaded, err := s.Load(ctx, firn.LoadQuery{Stream: stream, Fold: s.fold.Name(), Version: version, Bound: bound, Raw: true})
-	return loaded.Snapshot, loaded.Partial, err
 }
 
 func (s *constraintSearch) replay(ctx context.Context, r *checkedReplay, events Events, q firn.Query) error {

@@ -226,6 +226,9 @@ func (c *comparison) replayByStream(ctx context.Context, t *tally, prefixes []st
 			if noevents.Is(err) {
 				return nil
 			}
+			if err == nil && e.Revision > 0 && len(r.rows[1].byKey) == 0 {
+				err = r.startFromSnapshot(ctx, &e)
+			}
 			if err == nil {
 				err = r.apply(ctx, &e)
 			}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
+	"github.com/firndb/firn/snapshot"
 )
 
 // findLostSnapshots finds the states that would lose hidden events: only a snapshot has them, and the
@@ -55,8 +57,43 @@ func (c *comparison) outdates(s *firn.Snapshot) bool {
 
 // uses reports whether a declared fold starts from a snapshot. Its version decides that, not its name.
 func (d side) uses(s *firn.Snapshot) bool {
-	category := firn.Category(s.Stream)
-	return slices.ContainsFunc(d.foldsOf(category), func(name string) bool {
-		return s.Version == d.registry.For(category).FoldVersion(d.folds[name].Version(nil))
-	})
+	return slices.ContainsFunc(d.foldsOf(firn.Category(s.Stream)), func(name string) bool { return s.Version == d.versionOf(d.folds[name]) })
+}
+
+func (d side) versionOf(fold *snapshot.Declared) firn.FoldVersion {
+	return d.registry.For(fold.Category()).FoldVersion(fold.Version(nil))
+}
+
+// snapshotAt returns the newest snapshot that a fold can use after the change; nil if there is none.
+func (c *comparison) snapshotAt(ctx context.Context, fold *snapshot.Declared, stream string, bound firn.Point) (_ *firn.Snapshot, isPartial bool, _ error) {
+	ctx, cancel := context.WithCancel(ctx) // its events are not read
+	defer cancel()
+	loaded, err := c.Load(ctx, firn.LoadQuery{Stream: stream, Fold: fold.Name(), Version: c.after.versionOf(fold), Bound: bound, Raw: true})
+	return loaded.Snapshot, loaded.Partial, err
+}
+
+// startFromSnapshot gets the first visible event of a truncated stream. If the change keeps a fold's snapshots,
+// both sides begin with the earliest one that covers the hidden events. Whether a rule fails depends on that state.
+func (r *replay) startFromSnapshot(ctx context.Context, first *firn.Event) error {
+	was, is := r.tally.before, r.tally.after
+	if was == nil || is.Class != firn.FoldDefinition || r.Load == nil || r.before.versionOf(was.Fold) != r.after.versionOf(is.Fold) {
+		return nil
+	}
+	for bound := firn.PositionPoint(r.Head); ; {
+		from, isPartial, err := r.snapshotAt(ctx, is.Fold, first.Stream, bound)
+		if noevents.Is(err) {
+			return nil
+		}
+		if from == nil || isPartial || err != nil {
+			return err
+		}
+		for _, side := range r.rows {
+			state, err := side.Fold.StartRow(from.State)
+			side.byKey[first.Stream] = &row{key: first.Stream, state: foldRow{state, from.Revision + 1}, failure: err}
+		}
+		if from.Revision < first.Revision {
+			return nil
+		}
+		bound = firn.RevisionPoint(from.Revision - 1)
+	}
 }

@@ -98,12 +98,21 @@ type Row interface {
 	Bytes() int
 }
 
-type foldRow struct{ state snapshot.Row }
+type foldRow struct {
+	state snapshot.Row
+	from  firn.Revision // earlier events are in the snapshot that it began with
+}
 
-func (r foldRow) Step(ctx context.Context, e *Event, _ any) error { return r.state.Step(ctx, &e.Event) }
-func (r foldRow) JSON() ([]byte, error)                           { return r.state.Text(), nil }
-func (foldRow) Columns() []any                                    { return nil }
-func (foldRow) Bytes() int                                        { return 0 }
+func (r foldRow) Step(ctx context.Context, e *Event, _ any) error {
+	if e.Revision < r.from {
+		return nil
+	}
+	return r.state.Step(ctx, &e.Event)
+}
+
+func (r foldRow) JSON() ([]byte, error) { return r.state.Text(), nil }
+func (foldRow) Columns() []any          { return nil }
+func (foldRow) Bytes() int              { return 0 }
 
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
@@ -113,7 +122,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 		Fold: fold, Numbers: fold.Numbers(),
 		Start: func() (Row, error) {
 			state, err := fold.StartRow(nil)
-			return foldRow{state}, err
+			return foldRow{state: state}, err
 		},
 	}
 }

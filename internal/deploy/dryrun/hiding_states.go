@@ -155,7 +155,7 @@ func (c *hidingComparison) addState(ctx context.Context, o *foldOutcome, h Hidde
 func foldTwice(ctx context.Context, fold *snapshot.Declared, h HiddenEvents, loaded *firn.Loaded) (before, after *row, _ error) {
 	start := func(text []byte) *row {
 		state, err := fold.StartRow(text)
-		return &row{key: h.Stream, state: foldRow{state}, failure: err}
+		return &row{key: h.Stream, state: foldRow{state: state}, failure: err}
 	}
 	step := func(w *row, e *firn.Event) {
 		switch {
