@@ -22,6 +22,11 @@ const (
 //
 // The expression cannot catch these failures, or it would give another result than p.
 func (p *Program) Checked() *Program {
+	if !p.computes && !p.exact && !needsGuards(p.text) { // compiling is costly
+		same := p.ForColumns(p.columns, p.inherited)
+		same.checked = true
+		return same
+	}
 	return p.recompile(compiled{exact: p.exact || p.decimal && p.computes, checked: true})
 }
 

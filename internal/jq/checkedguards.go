@@ -78,6 +78,11 @@ func guardOperands(q *gojq.Query) bool {
 	return len(operands)+len(f.calls) > 0
 }
 
+func needsGuards(text string) bool {
+	q, err := gojq.Parse(text)
+	return err == nil && guardOperands(q)
+}
+
 // mayBeNull saves the guards that could never fail.
 func mayBeNull(q *gojq.Query, u valueUse) bool {
 	switch q = withoutParentheses(q); q.Op {

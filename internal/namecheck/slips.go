@@ -326,13 +326,16 @@ func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names 
 	if s.isDeclared || name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
 		return
 	}
-	word := s.written(m, step, name)
 	near := spelling.Mistyped(name, names)
+	if near == "" {
+		return
+	}
+	word := s.written(m, step, name)
 	meant, isPlural := s.written(m, step, near), spelling.DifferInNumber(name, near)
 	isOptional := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.IsOptional && isWithin(other.Text, word) })
 	namesBoth := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return isWithin(other.Text, meant) })
 	isMeant := isPlural && (isOptional || namesBoth) || namesBoth && m.HasAlternative || slices.Contains(s.beside, near)
-	if near == "" || isMeant {
+	if isMeant {
 		return
 	}
 	remedy := "list it in the event's schema"

@@ -15,9 +15,8 @@ func Nearest(name string, names []string) string {
 // optional and short: USD is no slip for UAH, id none for order_id, and min_price none for max_price.
 func Mistyped(name string, names []string) string {
 	const longName = 8
-	letters := len(appendLetters(nil, name))
 	return nearest(name, names, func(other string, distance int) bool {
-		isNear := distance == 1 || distance == 2 && letters >= longName
+		isNear := distance == 1 || distance == 2 && len(appendLetters(nil, name)) >= longName
 		return distance == 0 || isNear && !areCodes(name, other) && !differInAShortWord(name, other)
 	})
 }

@@ -96,7 +96,7 @@ func (f constrainingFolds) Offer(s firn.Snapshot) {
 func (sh *shapes) withVersion(s firn.Snapshot) madeSnapshot {
 	own := sh.ownVersion(sh.folds[s.Fold])
 	s.Version = sh.version(own, s.Stream)
-	return madeSnapshot{s, sh.marks(own, s.Stream)}
+	return madeSnapshot{s, sh.marks(sh.folds[s.Fold], s.Stream)}
 }
 
 func (f constrainingFolds) Load(ctx context.Context, fold, stream string) (snapshot.Computed, engine.StreamEnd, error) {

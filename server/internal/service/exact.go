@@ -13,11 +13,6 @@ import (
 // Decimal rules have changed their results with command.VersionExactRules, and rules that are not lenient
 // fail for more events. So older snapshots may have other states. See docs/internals/decisions/jq.md.
 
-// upcastsExactly reports whether the events of a stream may differ from those in cluster version 5.
-func (sh *shapes) upcastsExactly(stream string) bool {
-	return sh.upcasters.For(firn.Category(stream)).Exact()
-}
-
 // marksOf returns those that a fold gives its snapshots, apart from its upcasters.
 func marksOf(f *snapshot.Declared) (marks command.SnapshotMarks) {
 	if f.Exact() {
@@ -29,28 +24,46 @@ func marksOf(f *snapshot.Declared) (marks command.SnapshotMarks) {
 	return marks
 }
 
-// marks returns those of the snapshots that a fold makes today, given its own version.
-func (sh *shapes) marks(own firn.FoldVersion, stream string) command.SnapshotMarks {
-	marks, isDeclared := sh.foldMarks[own]
-	rules := sh.upcasters.For(firn.Category(stream))
-	if rules.Exact() {
-		marks |= command.MarkExact
-	}
-	if rules.MayRefuse() && (isDeclared || own == mergeVersion) { // a client's states are its own
+// marks returns those of the snapshots that one of the cluster's folds makes today.
+func (sh *shapes) marks(f *snapshot.Declared, stream string) command.SnapshotMarks {
+	marks := sh.foldMarks[f] | sh.clientMarks(stream)
+	if sh.upcasters.For(firn.Category(stream)).MayRefuse() {
 		marks |= command.MarkCheckedSteps
 	}
 	return marks
 }
 
+// clientMarks is the same for a client's fold, whose failures are its own.
+func (sh *shapes) clientMarks(stream string) command.SnapshotMarks {
+	if sh.upcasters.For(firn.Category(stream)).Exact() {
+		return command.MarkExact
+	}
+	return 0
+}
+
 var mergeVersion = snapshot.Merge.Version(nil)
+
+// wantedMarks returns those that a load asks of a snapshot, given a fold's own version.
+func (sh *shapes) wantedMarks(own firn.FoldVersion, stream string) command.SnapshotMarks {
+	if own == mergeVersion {
+		return sh.marks(snapshot.Merge, stream)
+	}
+	marks := sh.clientMarks(stream)
+	for _, f := range sh.byCategory[firn.Category(stream)] {
+		if sh.versions[f] == own {
+			marks |= sh.marks(f, stream)
+		}
+	}
+	return marks
+}
 
 // marksForClient has MarkExact if a client has computed a snapshot from events that were upcast exactly.
 // It may have held the state since before the cluster version was raised. The store does not record when
 // that was, so a state from before this replica served, or without ReadAt, counts as older. That costs only
 // a slower load.
 func (sh *shapes) marksForClient(r *Replica, s *firn.Snapshot) command.SnapshotMarks {
-	if sh.upcastsExactly(s.Stream) && s.ReadAt > r.firstHead {
-		return command.MarkExact
+	if s.ReadAt > r.firstHead {
+		return sh.clientMarks(s.Stream)
 	}
 	return 0
 }
@@ -74,7 +87,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 		return nil // the change is refused, with the leader's address
 	}
 	sh := s.shapes.of(r.Engine)
-	if !slices.ContainsFunc(append(sh.foldsFor(firn.Category(stream)), snapshot.Merge), func(f *snapshot.Declared) bool { return sh.marks(sh.ownVersion(f), stream) != 0 }) {
+	if !slices.ContainsFunc(append(sh.foldsFor(firn.Category(stream)), snapshot.Merge), func(f *snapshot.Declared) bool { return sh.marks(f, stream) != 0 }) {
 		return nil
 	}
 	// Of each fold, the first one that the truncation leaves. A limit moves on, so it takes the newest.
@@ -89,7 +102,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 	}
 	for _, info := range chosen {
 		f := sh.foldWithVersion(stream, info.Version)
-		if f == nil || info.Needed || sh.marks(f.Version(nil), stream) == 0 {
+		if f == nil || info.Needed || sh.marks(f, stream) == 0 {
 			continue
 		}
 		// If the fold fails, or takes too long, the old snapshot is all that will be left of the events.

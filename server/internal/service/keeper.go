@@ -103,7 +103,7 @@ func (k *keeper) make(ctx context.Context, sh *shapes, stream string, f *snapsho
 	loaded := firn.Loaded{Snapshot: found.Snapshot, Events: events(found.Records), Partial: found.Partial}
 	c, err := snapshot.Policy{}.Keep(limited, f, found.Version, loaded, func(s firn.Snapshot) error {
 		saved, last, s.ReadAt = saved+1, s.Revision, found.Head
-		return k.collect(ctx, madeSnapshot{s, sh.marks(q.Version, stream)})
+		return k.collect(ctx, madeSnapshot{s, sh.marks(f, stream)})
 	})
 	if err := errors.Join(k.failed, k.save(ctx)); err != nil {
 		return err

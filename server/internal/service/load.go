@@ -36,9 +36,11 @@ func (s *Service) Load(ctx context.Context, q firn.LoadQuery) (engine.Loading, e
 
 // load loads from an engine, with these definitions.
 func (sh *shapes) load(ctx context.Context, e *engine.Engine, now time.Time, q firn.LoadQuery, aliases ...firn.FoldVersion) (engine.Loading, error) {
-	marks := sh.foldMarks[q.Version]
+	marks := sh.wantedMarks(q.Version, q.Stream)
 	if !q.Raw {
-		marks, q.Version = sh.marks(q.Version, q.Stream), sh.version(q.Version, q.Stream)
+		q.Version = sh.version(q.Version, q.Stream)
+	} else if !sh.upcasters.For(firn.Category(q.Stream)).Empty() { // only a client has folded the stored shapes
+		marks = 0
 	}
 	found, err := e.LoadMarked(ctx, q, now, marks, aliases...)
 	if err != nil || q.Raw || !sh.any {

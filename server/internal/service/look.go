@@ -124,7 +124,7 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
-		marks := l.shapes.marks(q.Version, l.stream)
+		marks := l.shapes.marks(l.fold, l.stream)
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
 			made.ReadAt = found.Head
 			l.offers.add(madeSnapshot{made, marks})

@@ -73,7 +73,7 @@ func (m *model) newShapes(folds ...*compiled[readFold]) *shapes {
 	sh := &shapes{
 		model: m, upcasters: joined.registry, unread: joined.unread, any: len(m.upcasters) > 0, tags: m.tags, protections: m.protections,
 		folds: map[string]*snapshot.Declared{}, byCategory: map[string][]*snapshot.Declared{},
-		versions: map[*snapshot.Declared]firn.FoldVersion{}, foldMarks: map[firn.FoldVersion]command.SnapshotMarks{},
+		versions: map[*snapshot.Declared]firn.FoldVersion{}, foldMarks: map[*snapshot.Declared]command.SnapshotMarks{},
 	}
 	if joined.err != nil { // each upcaster was checked together with the others
 		sh.upcasters, _ = upcaster.NewRegistry()
@@ -87,7 +87,7 @@ func (m *model) newShapes(folds ...*compiled[readFold]) *shapes {
 		}
 		sh.versions[f.fold] = f.version
 		sh.byCategory[f.fold.Category()] = append(sh.byCategory[f.fold.Category()], f.fold)
-		sh.foldMarks[f.version] |= marksOf(f.fold)
+		sh.foldMarks[f.fold] = marksOf(f.fold)
 	}
 	return sh
 }

@@ -34,7 +34,7 @@ type shapes struct {
 	unmade      []*unread                               // folds that cannot be read
 	protections engine.Protections
 
-	foldMarks map[firn.FoldVersion]command.SnapshotMarks // of all folds; see marksOf
+	foldMarks map[*snapshot.Declared]command.SnapshotMarks // of all folds; see marksOf
 
 	// Set only by [model.only].
 	uniqueBuild unique.BuildID    // zero: the fold has no unique values

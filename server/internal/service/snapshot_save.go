@@ -90,7 +90,7 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 		}
 		// Not found.Version, which is another one if a damaged snapshot was skipped.
 		own := l.fold.Version(nil)
-		made = &madeSnapshot{marks: l.shapes.marks(own, stream), Snapshot: firn.Snapshot{
+		made = &madeSnapshot{marks: l.shapes.marks(l.fold, stream), Snapshot: firn.Snapshot{
 			Stream: stream, Fold: fold, Version: l.shapes.version(own, stream), Revision: c.Revision, State: c.State,
 			Partial: found.Partial, LostDigits: c.LostDigits, ReadAt: found.Head,
 		}}
