@@ -220,3 +220,28 @@ func TestAPlanIsTheSameInLittleMemory(t *testing.T) {
 		t.Errorf("in %d reads: %+v\nin %d reads: %+v", few, want, many, got)
 	}
 }
+
+func TestAPlanCountsRowsThatAreLargerThanTheirEvents(t *testing.T) {
+	t.Parallel()
+	store := firn.Memory()
+	const events = 40
+	for i := range events {
+		if _, err := store.Append(t.Context(), firn.To("pay-1", firn.Any, firn.Draft{Type: "Paid", Data: fmt.Appendf(nil, `{"id":%d}`, i)})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const text = `{view: v, category: pay, key: $event.data.id, on: {Paid: '.terms = "x" * 30000'}, columns: {terms: text}}`
+	change := &dryrun.Change{Next: []firn.Definition{{Class: firn.ViewDefinition, Name: "v", Source: []byte(text)}}, All: true}
+	passesWithin := func(bytesMax int) int64 {
+		var passes atomic.Int64
+		o := dryrun.Options{Head: events, Workers: 1, Now: time.Now(), ParseView: server.Parsers().View, RowsBytesMax: bytesMax}
+		effects, err := dryrun.Compare(t.Context(), countedReads{store, &passes}, change, o)
+		if err != nil || effects.Findings[0].Total != events {
+			t.Fatalf("%+v, %v", effects, err)
+		}
+		return passes.Load()
+	}
+	if few, many := passesWithin(0), passesWithin(1<<20); many < few+2 {
+		t.Errorf("%d reads with room for all rows, and %d with room for a fifth", few, many)
+	}
+}

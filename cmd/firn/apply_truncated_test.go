@@ -24,5 +24,8 @@ func TestAPlanNamesAStreamThatAKeyedViewHasLost(t *testing.T) {
 		t.Errorf("after a delete: %s%s", out.out, out.err)
 	}
 	o.want(exitDone, "loan-3", "truncate", "loan-3", "--before", "1", "--yes")
-	o.want(exitOther, "lacks the truncated or expired events of some streams, first loan-3", "apply", "--dry-run", files)
+	o.want(exitOther, "lacks the truncated or expired events of some streams, first loan-3", "apply", "--dry-run", "--examples", "1", files)
+	if out := o.run("", "apply", "--dry-run", files); !strings.Contains(out.out, "first in the category loan") || strings.Contains(out.out+out.err, "loan-3") {
+		t.Errorf("without examples: %s%s", out.out, out.err)
+	}
 }

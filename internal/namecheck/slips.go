@@ -206,12 +206,13 @@ func (s *search) checkData(m *jq.Mention, path []string) {
 				within = append(within, field)
 			}
 		}
-		if shapes = within; shapes == nil {
+		if within == nil {
 			if step := i - (len(path) - len(m.Path)); step >= 0 {
-				s.suspectField(m, step, "no event has", names)
+				s.suspectField(m, step, "no event has", names, shapes...)
 			}
 			return
 		}
+		shapes = within
 	}
 	var texts []string
 	for _, shape := range shapes {
@@ -321,7 +322,7 @@ func matchesAny(m *jq.Mention, texts []string) bool {
 }
 
 // suspectField takes the step of a path at which nothing is known to have the field.
-func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names []string) {
+func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names []string, parents ...*jq.Shape) {
 	name := m.Path[step]
 	if s.isDeclared || name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
 		return
@@ -331,12 +332,17 @@ func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names 
 	meant, isPlural := s.written(m, step, near), spelling.DifferInNumber(name, near)
 	isOptional := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.IsOptional && isWithin(other.Text, word) })
 	namesBoth := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return isWithin(other.Text, meant) })
-	isMeant := isPlural && (isOptional || namesBoth) || namesBoth && m.HasAlternative || slices.Contains(s.beside, near)
+	// A list may be new beside one item, or an item beside a list. But cent is no item of the number cents.
+	mayBeNew := isPlural && (len(name) > len(near) || !slices.ContainsFunc(parents, func(parent *jq.Shape) bool {
+		field := parent.Fields[near]
+		return field != nil && field.NotNull && field.Fields == nil
+	}))
+	isMeant := mayBeNew && isOptional || isPlural && namesBoth || namesBoth && m.HasAlternative || slices.Contains(s.beside, near)
 	if near == "" || isMeant {
 		return
 	}
 	remedy := "list it in the event's schema"
-	if isPlural && s.Program != nil {
+	if mayBeNew && s.Program != nil {
 		remedy = "give it a default, as in (" + word + " // null)"
 	}
 	hint := Verdict{Hint: "did you mean " + meant + "?"}

@@ -53,6 +53,16 @@ func slipsOf(fold *snapshot.Declared, upcasters *upcaster.Registry, events []fir
 	return strings.Join(lines, "\n")
 }
 
+func TestADefaultDoesNotExcuseTheSingularOfANumber(t *testing.T) {
+	events := []firn.Event{{Type: "Paid", Data: []byte(`{"cents":5,"coupon":"a","lines":[1],"fees":{"bank":1}}`)}}
+	for field, want := range map[string]string{"cent": "$event.data.cent did you mean $event.data.cents?", "coupons": "", "line": "", "fee": ""} {
+		fold := parseFold(t, "{fold: pay, category: pay, on: {Paid: .x = ($event.data."+field+" // 0)}}")
+		if got := slipsOf(fold, nil, events); got != want {
+			t.Errorf("%s: got %q, want %q", field, got, want)
+		}
+	}
+}
+
 func TestSlipsInConstraints(t *testing.T) {
 	const debitted = `"Debitted" did you mean "Debited"?`
 	for _, c := range []struct{ others, constraint, want string }{

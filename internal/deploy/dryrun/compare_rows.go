@@ -42,6 +42,9 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
 			return err
 		}
+		if c.NoValues && t.firstTruncated != "" {
+			t.firstTruncated = "in the category " + firn.Category(t.firstTruncated)
+		}
 		c.Notes = append(c.Notes, About(w.subject, t.sizeRemarks(c.NoValues))...)
 		if hadGaps := before != nil && !before.AcceptsPartial && slices.Equal(before.Prefixes, after.Prefixes); hadGaps {
 			c.Notes = append(c.Notes, About(w.subject, t.gapNotes())...)

@@ -57,8 +57,11 @@ func (f *failures) describe(withValues bool) string {
 	}
 	text, rule := f.first.Error(), jq.WithoutValues(f.first.Error())
 	if !withValues {
+		column, _, isMisfit := strings.Cut(text, ", and the state has ")
 		text = "it may quote stored values, so only --examples shows it"
-		if rule != "" {
+		if isMisfit && strings.HasPrefix(column, "the column ") {
+			text = column + ", and the state has another kind of value; only --examples shows it"
+		} else if rule != "" {
 			text = strings.Replace(rule, "` fails", "` fails; only --examples shows why, which may quote stored values", 1)
 		}
 	}

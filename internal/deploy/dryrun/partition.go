@@ -5,6 +5,7 @@ import (
 	"context"
 	"hash/maphash"
 	"maps"
+	"math/bits"
 
 	"github.com/firndb/firn"
 )
@@ -24,7 +25,7 @@ type partition struct {
 	store    Events
 	seed     maphash.Seed
 	from, to uint64
-	grown    int // the most that the rows have grown since they were measured
+	grown    int // about how much the rows have grown since they were measured
 }
 
 // eachPartition calls pass until all keys have been in the range at its end.
@@ -53,7 +54,7 @@ func (p *partition) isFirst() bool { return p == nil || p.from == 0 }
 // fit follows each event, and reports whether it has dropped rows.
 func (p *partition) fit(e *firn.Event, a, b *rows) (shrunk bool) {
 	bytesMax := cmp.Or(p.RowsBytesMax, rowsBytesDefault)
-	if p.grown += (1+len(a.targets)+len(b.targets))*rowBytes + 2*decodedPerByte*len(e.Data); p.grown < bytesMax/2 {
+	if p.grown += rowBytes + 2*decodedPerByte*len(e.Data) + a.growth() + b.growth(); p.grown < bytesMax/2 {
 		return false
 	}
 	for p.grown = 0; p.to-p.from > 1 && len(a.byKey)+len(b.byKey) > 2 && a.bytes()+b.bytes() > bytesMax; shrunk = true {
@@ -72,11 +73,27 @@ func (p *partition) fit(e *firn.Event, a, b *rows) (shrunk bool) {
 
 func (s *rows) bytes() (n int) {
 	for _, w := range s.byKey {
-		if n += rowBytes; w.failure == nil {
-			n += decodedPerByte * w.state.Bytes()
+		n += w.bytes()
+	}
+	return n
+}
+
+// growth estimates what the last event has added to its rows, which can be far more than its own size.
+// Measuring encodes a row, so each is measured only when the number of its events has doubled.
+func (s *rows) growth() (n int) {
+	for _, t := range s.targets {
+		if w := s.byKey[t.Key]; w != nil && bits.OnesCount64(w.events) == 1 {
+			n += w.bytes()
 		}
 	}
 	return n
+}
+
+func (w *row) bytes() int {
+	if w.failure != nil {
+		return rowBytes
+	}
+	return rowBytes + decodedPerByte*w.state.Bytes()
 }
 
 // recall precedes each event. If fit has dropped what its stream remembers, it routes the earlier events

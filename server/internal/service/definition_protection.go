@@ -36,7 +36,7 @@ func checkWeakening(e *engine.Engine, next ...firn.Definition) error {
 	if len(lost) == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because this would weaken a fold's protection (%.1000s). If that is intended, run firn apply --yes from the same release as the nodes, or set the weaken option in Go",
+	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because this would weaken a fold's protection (%.1000s). If that is intended, accept it with firn apply of the same release as the nodes, or set the Weaken option in Go",
 		strings.Join(lost, "; "))
 }
 

@@ -158,6 +158,25 @@ func TestAPlanHasTheCallersPermissions(t *testing.T) {
 	d.send(putPay, accepting(doubledPayView, refusal.unaccepted(t)...), stranger).wants(t, 200)
 }
 
+// An application logs the error of its declare, and a pipeline the answer.
+func TestARefusalShowsNoStoredValue(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	d.send("POST /v1/append", payment).wants(t, 200)
+	d.send(putPay, source(payView)).wants(t, 200)
+	for text, want := range map[string]string{
+		doubledPayView: "1 of 1 row changes, in cents",
+		strings.Replace(payView, "integer", "text", 1):              "the column cents is of type text",
+		strings.Replace(payView, ".cents +=", ".cents.sum +=", 1):   "the column cents is of type integer",
+		strings.Replace(payView, "data.cents", "data.cents.sum", 1): "only POST /v1/checks/plan shows why",
+	} {
+		if refusal := d.send(putPay, source(text)).wants(t, 400, want); strings.Contains(refusal.body, "secret") || strings.Contains(refusal.body, "70707") {
+			t.Errorf("the refusal shows an event: %s", refusal.body)
+		}
+		d.send("POST /v1/checks/plan", source(text)).wants(t, 200, "70707")
+	}
+}
+
 func TestAChangeIsPlannedAgainIfAnotherOvertakesIt(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})

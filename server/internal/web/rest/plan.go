@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
@@ -28,7 +29,7 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Re
 		return nil, err
 	}
 	defer end()
-	o.Sample = r.Sample
+	o.Sample, o.Examples = r.Sample, planExamples
 	plan, err := c.Guard.Plan(ctx, deploy.File{Path: "source", Text: []byte(r.Source)}, o)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
@@ -36,7 +37,8 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Re
 	return new(plan.Report()), nil
 }
 
-// beginPlan waits for its turn, and returns the options of a plan over all events.
+// beginPlan waits for its turn, and returns the options of a plan over all events. It has no examples,
+// because the refusal of a change ends up in the log of an application or a pipeline.
 func (c *Call) beginPlan(ctx context.Context) (_ deploy.Options, end func(), err error) {
 	c.SetProgress("waiting for another dry run")
 	options, end, err := c.beginCheck(ctx)
@@ -46,7 +48,7 @@ func (c *Call) beginPlan(ctx context.Context) (_ deploy.Options, end func(), err
 			c.SetProgress(fmt.Sprintf("%s: %d%%", subject, min(100, 100*done/max(total, 1))))
 		}
 	}
-	return deploy.Options{Examples: planExamples, Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
+	return deploy.Options{Workers: options.Workers, OneNode: options.OneNode, Working: working}, end, err
 }
 
 // requireAccepted refuses a plan with anything that is not accepted. A name that the plan lacks does
@@ -62,6 +64,7 @@ func requireAccepted(plan *deploy.Plan, a deploy.Acceptance) error {
 	refusal, lines := &jsonapi.UnacceptedError{}, ""
 	add := func(name, text string) {
 		if slices.Contains(review.Names(), name) {
+			text = strings.ReplaceAll(text, "only --examples", "only POST /v1/checks/plan")
 			refusal.Unaccepted, lines = append(refusal.Unaccepted, jsonapi.Unaccepted{Name: name, Text: text}), lines+"\n  "+name+" ("+text+")"
 		}
 	}
