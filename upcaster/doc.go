@@ -14,7 +14,7 @@
 // which step, where and why, and the event is left as it was stored.
 //
 // [Functions] are upcasters written in Go, for the client. They may also turn
-// one event into several, or into none. [Check] tries an upcaster on a whole
+// one event into several, or into none. A [Report] tries an upcaster on a whole
 // history before it is put to use. [Schema] is a JSON Schema that validates
 // events when they are appended.
 //

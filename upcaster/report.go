@@ -2,6 +2,7 @@ package upcaster
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -15,20 +16,19 @@ const (
 	KeptDataBytes = 16 << 10 // larger events are kept without data and metadata, and are no samples
 )
 
-// Report is the result of a [Check].
+// Report says what a registry does to the events that are given to [Report.Add]. Its size is bounded.
 type Report struct {
+	FailuresMax int // to keep
+	SamplesMax  int // to keep for each type and version
+
 	Events  uint64 // all events
 	Changed uint64 // events whose shape has changed
 	Failed  uint64
 
 	Counts    []Count   // sorted by type and version
 	Uncounted uint64    // events of types and versions after the first CountsMax
-	Failures  []Failure // those with the lowest positions, sorted by position
-	Samples   []Sample  // sorted by type, version and position
-
-	options CheckOptions
-	counts  map[typeVersion]*Count
-	samples map[typeVersion][]Sample
+	Failures  []Failure // the first ones
+	Samples   []Sample  // sorted by type and version
 }
 
 // Count is the result for the events of one stored type and version.
@@ -49,77 +49,65 @@ type Sample struct {
 	Before, After firn.Event
 }
 
-func (s *Sample) small() bool {
-	return len(s.Before.Data)+len(s.Before.Metadata) <= KeptDataBytes && len(s.After.Data) <= KeptDataBytes
-}
-
-func newFailure(e *firn.Event, err error) Failure {
-	f := Failure{Event: *e}
-	errors.As(err, &f.Err)
-	if len(e.Data)+len(e.Metadata) > KeptDataBytes {
-		f.Event.Data, f.Event.Metadata = nil, nil
+// Add upcasts a copy of a stored event, and counts the result. An error says nothing about the event.
+func (r *Report) Add(ctx context.Context, registry *Registry, stored *firn.Event) error {
+	today := *stored
+	changed, err := registry.Upcast(ctx, &today)
+	if err != nil && !errors.Is(err, firn.ErrProgram) {
+		return err
 	}
-	return f
-}
-
-func newReport(o CheckOptions) *Report {
-	return &Report{options: o, counts: map[typeVersion]*Count{}, samples: map[typeVersion][]Sample{}}
-}
-
-func (r *Report) add(f *findings) {
-	for key, c := range f.counts {
-		r.Events += c.Events
-		r.Changed += c.Changed
-		r.Failed += c.Failed
-		total := r.counts[key]
-		switch {
-		case total != nil:
-			total.Events += c.Events
-			total.Changed += c.Changed
-			total.Failed += c.Failed
-		case len(r.counts) < CountsMax:
-			r.counts[key] = c
-		default:
-			r.Uncounted += c.Events
+	count, isLarge := r.countOf(stored), len(stored.Data)+len(stored.Metadata) > KeptDataBytes
+	r.Events++
+	count.Events++
+	if err != nil {
+		r.Failed++
+		count.Failed++
+		f := Failure{Event: *stored}
+		errors.As(err, &f.Err)
+		if isLarge {
+			f.Event.Data, f.Event.Metadata = nil, nil
 		}
-	}
-	r.Failures = append(r.Failures, f.failures...)
-	if len(r.Failures) > 2*r.options.Failures+batchEvents {
-		r.cutFailures()
-	}
-	for key, list := range f.samples {
-		if r.counts[key] == nil {
-			continue
+		if len(r.Failures) < r.FailuresMax {
+			r.Failures = append(r.Failures, f)
 		}
-		list = append(r.samples[key], list...)
-		slices.SortFunc(list, func(a, b Sample) int { return cmp.Compare(a.Before.Position, b.Before.Position) })
-		r.samples[key] = slices.Clone(list[:min(len(list), r.options.Samples)])
+		return nil
 	}
+	if today.Tags = registry.withDerivedTags(stored); !changed && len(today.Tags) == len(stored.Tags) {
+		return nil
+	}
+	r.Changed++
+	count.Changed++
+	if isCounted := count.Type != ""; isCounted && !isLarge && len(today.Data) <= KeptDataBytes {
+		r.addSample(Sample{Before: *stored, After: today})
+	}
+	return nil
 }
 
-// cutFailures keeps the failures with the lowest positions.
-func (r *Report) cutFailures() {
-	slices.SortFunc(r.Failures, func(a, b Failure) int { return cmp.Compare(a.Event.Position, b.Event.Position) })
-	if n := r.options.Failures; len(r.Failures) > n {
-		clear(r.Failures[n:])
-		r.Failures = r.Failures[:n]
-	}
+func compareShape(typ string, schema uint32, e *firn.Event) int {
+	return cmp.Or(strings.Compare(typ, e.Type), cmp.Compare(version(schema), version(e.Schema)))
 }
 
-func (r *Report) finish() {
-	r.cutFailures()
-	for _, c := range r.counts {
-		r.Counts = append(r.Counts, *c)
+// countOf returns the count of an event's type and version, or an empty one if there is no room for it.
+func (r *Report) countOf(e *firn.Event) *Count {
+	i, found := slices.BinarySearchFunc(r.Counts, e, func(c Count, e *firn.Event) int { return compareShape(c.Type, c.Schema, e) })
+	if !found && len(r.Counts) == CountsMax {
+		r.Uncounted++
+		return new(Count)
 	}
-	byShape := func(aType string, aSchema uint32, bType string, bSchema uint32) int {
-		return cmp.Or(strings.Compare(aType, bType), cmp.Compare(aSchema, bSchema))
+	if !found {
+		r.Counts = slices.Insert(r.Counts, i, Count{Type: e.Type, Schema: version(e.Schema)})
 	}
-	slices.SortFunc(r.Counts, func(a, b Count) int { return byShape(a.Type, a.Schema, b.Type, b.Schema) })
-	for _, list := range r.samples {
-		r.Samples = append(r.Samples, list...)
+	return &r.Counts[i]
+}
+
+func (r *Report) addSample(s Sample) {
+	compare := func(other Sample, e *firn.Event) int { return compareShape(other.Before.Type, other.Before.Schema, e) }
+	first, _ := slices.BinarySearchFunc(r.Samples, &s.Before, compare)
+	end := first
+	for end < len(r.Samples) && compare(r.Samples[end], &s.Before) == 0 {
+		end++
 	}
-	slices.SortStableFunc(r.Samples, func(a, b Sample) int {
-		return cmp.Or(byShape(a.Before.Type, version(a.Before.Schema), b.Before.Type, version(b.Before.Schema)),
-			cmp.Compare(a.Before.Position, b.Before.Position))
-	})
+	if end-first < r.SamplesMax {
+		r.Samples = slices.Insert(r.Samples, end, s)
+	}
 }

@@ -22,7 +22,7 @@ func TestASlowMachineIsNotHeldAgainstAnEvent(t *testing.T) {
 		t.Errorf("the event is %+v, %v", e, err)
 	}
 	all := func(yield func(firn.Event, error) bool) { yield(e, nil) }
-	if report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{}, all); !errors.Is(err, firn.ErrUnavailable) {
+	if report, err := reportOn(t, r, all); !errors.Is(err, firn.ErrUnavailable) {
 		t.Errorf("the check reports %+v, %v", report, err)
 	}
 }

@@ -55,7 +55,7 @@ func TestTagRulesRefused(t *testing.T) {
 
 func TestCheckCountsTaggedEvents(t *testing.T) {
 	r, _ := upcaster.NewRegistry(mustParse(t, "{upcaster: u, tags: [{type: T, key: k, value: /a}]}"))
-	report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{}, func(yield func(firn.Event, error) bool) {
+	report, err := reportOn(t, r, func(yield func(firn.Event, error) bool) {
 		for _, data := range []string{`{"a":1}`, `{"b":1}`} {
 			if !yield(firn.Event{Stream: "x", Type: "T", ContentType: firn.JSON, Data: []byte(data)}, nil) {
 				return

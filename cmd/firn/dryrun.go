@@ -8,13 +8,12 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
-	"github.com/firndb/firn/server"
 )
 
-// dryRun calls run with what the checks of definitions have in common: all processors,
+// dryRun calls run with what the reads of a dry run have in common: all processors,
 // a bar on a terminal, and --timeout for each read.
-func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
-	return s.quietDryRun(func(db dryrun.Store, o dryrun.Options) error {
+func (s *session) dryRun(run func(dryrun.Events, dryrun.Options) error) error {
+	return s.quietDryRun(func(db dryrun.Events, o dryrun.Options) error {
 		if s.terminalErr {
 			bar := output.NewBar(s.err, "check", 1)
 			defer func() { _ = bar.Finish() }() // the bar is only decoration
@@ -28,7 +27,7 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 }
 
 // quietDryRun is like dryRun, without a bar.
-func (s *session) quietDryRun(run func(dryrun.Store, dryrun.Options) error) error {
+func (s *session) quietDryRun(run func(dryrun.Events, dryrun.Options) error) error {
 	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
 	if err != nil {
 		return err
@@ -39,6 +38,5 @@ func (s *session) quietDryRun(run func(dryrun.Store, dryrun.Options) error) erro
 		defer cancel()
 		return s.db.Definitions(ctx, class, firn.Point{})
 	}
-	server.AddViews(&o)
 	return s.planning(func(db deploy.Target) error { return run(db, o) })
 }

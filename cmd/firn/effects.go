@@ -3,10 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -67,26 +65,26 @@ func (t timedStore) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[f
 	return patience.Timed(ctx, t.timeout, q, t.store.Streams)
 }
 
-// endCheck ends the check of a definition with the notes and the harmful findings of its plan. It
-// returns what the check has found to fail, or else what would stop a deployment.
-func (s *session) endCheck(next *firn.Definition, accepted deploy.Acceptance, failure error) error {
-	_ = s.print.W.Flush() // the command's last flush reports the error
+// check plans the change of one definition, with a report on it. It calls show, which returns what
+// has failed, and then prints the notes and the harmful findings. It returns the error of show, or
+// else what would stop a deployment.
+func (s *session) check(next *firn.Definition, o deploy.Options, accepted deploy.Acceptance, show func(*dryrun.Report) error) error {
 	var effects *dryrun.Effects
 	err := s.planning(func(db deploy.Target) error {
 		trial, err := deploy.NewTrial(s.ctx, db, server.Parsers())
 		if err == nil {
-			o := deploy.Options{Examples: examplesFor(s.terminalErr), Check: true}
+			o.Examples, o.Check = examplesFor(s.terminalErr), true
 			defer s.showProgress(&o)()
 			effects, err = trial.Effects(s.ctx, db, []firn.Definition{*next}, o)
 		}
 		return err
 	})
 	if err != nil {
-		return cmp.Or(failure, err)
+		return err
 	}
-	for _, note := range slices.Concat(effects.Warnings, effects.Notes) {
-		s.printNotes([]string{strings.TrimPrefix(note, fmt.Sprintf("%s %s: ", next.Class, next.Name))})
-	}
+	failure := show(&effects.Report)
+	_ = s.print.W.Flush() // the command's last flush reports the error
+	s.printNotes(effects.NotesOn(next))
 	shown := slices.DeleteFunc(effects.Findings, func(f dryrun.Finding) bool { return !f.Harmful && f.Kind != dryrun.Total })
 	s.printPreview(&deploy.Preview{Findings: shown})
 	review := accepted.Review(shown, effects.Warnings)

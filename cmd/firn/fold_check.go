@@ -40,7 +40,10 @@ effect or a likely mistake. See firn docs guides/folds.`,
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures, accepted) })
+			next := &firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: source}
+			return c.connected(cmd, func(s *session) error {
+				return s.check(next, deploy.Options{Failures: failures}, accepted, func(r *dryrun.Report) error { return printFoldCheck(s, fold, r, failures) })
+			})
 		},
 	}
 	cmd.Flags().IntVar(&failures, "failures", 100, "maximum number of failures to list; all failures are counted")
@@ -48,31 +51,21 @@ effect or a likely mistake. See firn docs guides/folds.`,
 	return cmd
 }
 
-func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int, accepted deploy.Acceptance) error {
-	var r *dryrun.FoldReport
-	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
-		o.Failures = failures
-		r, err = dryrun.Fold(s.ctx, db, source, o)
-		return err
-	})
-	if err != nil {
-		return err
+func printFoldCheck(s *session, fold *snapshot.Declared, r *dryrun.Report, most int) error {
+	failed, failures := r.AllFailures(most)
+	texts, objects := []string{fmt.Sprint(failed)}, make([][]byte, len(failures))
+	for i, f := range failures {
+		e := &f.Event
+		texts = append(texts, fmt.Sprintf("%s/%d @%d %s: %s", e.Stream, e.Revision, e.Position, e.Type, f.Reason))
+		objects[i] = output.ObjectLine(output.Fields(jsonapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: f.Reason}))
 	}
-	texts, objects := []string{fmt.Sprint(r.Failed)}, make([][]byte, len(r.Failures))
-	for i, at := range r.Failures {
-		texts = append(texts, fmt.Sprintf("%s/%d @%d %s: %s", at.Stream, at.Revision, at.Position, at.Type, at.Reason))
-		objects[i] = output.ObjectLine(output.Fields(jsonapi.CheckFailure(at)))
-	}
-	err = s.print.Object(
-		output.Bool("ok", r.Failed == 0), output.Text("fold", fold.Name()), output.Text("category", fold.Category()),
-		output.Number("streams", r.Streams), output.Number("events", r.Events), output.Number("failed", r.Failed),
+	err := s.print.Object(
+		output.Bool("ok", failed == 0), output.Text("fold", fold.Name()), output.Text("category", fold.Category()),
+		output.Number("streams", r.Streams), output.Number("events", r.Events), output.Number("failed", failed),
 		output.Lines("failures", texts, jsonline.List(objects)),
 	)
-	if err != nil {
-		return err
+	if err == nil && failed > 0 {
+		err = fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), failed, plural(r.Streams, "stream"))
 	}
-	if r.Failed > 0 {
-		err = fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), r.Failed, plural(r.Streams, "stream"))
-	}
-	return s.endCheck(&firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: source}, accepted, err)
+	return err
 }

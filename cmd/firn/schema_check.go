@@ -8,11 +8,9 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/upcaster"
 )
 
 type schemaCheckOptions struct {
@@ -45,12 +43,13 @@ harmful effect or a likely mistake.`,
 			if err != nil {
 				return err
 			}
-			schema, err := o.compile(text)
-			if err != nil {
+			if _, err := o.compile(text); err != nil {
 				return err
 			}
 			next := firn.Definition{Class: firn.SchemaDefinition, Name: deploy.SchemaName(o.category, o.typ, o.version), Source: deploy.SchemaSource(o.category, o.typ, o.version, text)}
-			return c.connected(cmd, func(s *session) error { return runSchemaCheck(s, o, schema, &next) })
+			return c.connected(cmd, func(s *session) error {
+				return s.check(&next, deploy.Options{Failures: o.failures}, o.accepted, func(r *dryrun.Report) error { return printSchemaCheck(s, o, next.Name, r) })
+			})
 		},
 	}
 	o.add(cmd.Flags())
@@ -59,67 +58,26 @@ harmful effect or a likely mistake.`,
 	return cmd
 }
 
-func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema, next *firn.Definition) error {
-	var events, failed uint64
-	var texts []string
-	var objects [][]byte
-	list := func(e *firn.Event, reason string) {
-		if len(texts) < o.failures {
-			texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, reason))
-			objects = append(objects, output.ObjectLine([]output.Field{
-				output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position),
-				output.Text("id", e.ID.String()), output.Text("reason", reason),
-			}))
-		}
+func printSchemaCheck(s *session, o schemaCheckOptions, name string, r *dryrun.Report) error {
+	failed, failures := r.AllFailures(o.failures)
+	texts, objects := []string{fmt.Sprint(failed)}, make([][]byte, len(failures))
+	for i, f := range failures {
+		e := &f.Event
+		texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, f.Reason))
+		objects[i] = output.ObjectLine([]output.Field{
+			output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Number("position", e.Position),
+			output.Text("id", e.ID.String()), output.Text("reason", f.Reason),
+		})
 	}
-	compile := func() (*upcaster.Schema, error) { return compiled, nil }
-	schema, closes := dryrun.Schema{Compile: compile, Category: o.category, Type: o.typ, Version: uint32(o.version)}, compiled.Closes(o.typ)
-	if closes {
-		inForce, err := s.db.Definitions(s.ctx, firn.SchemaDefinition, firn.Point{})
-		if err != nil {
-			return err
-		}
-		schema = schema.Beside(inForce)
-	}
-	q := firn.Query{All: o.category == "", Category: o.category, Types: schema.Types(), Raw: true}
-	err := patience.Each(s.patience, s.db.Read(s.ctx, q), func(e *firn.Event) error {
-		isFor := schema.IsFor(e.Stream, e.Type, e.Schema)
-		if isFor || closes {
-			events++
-		}
-		if !isFor {
-			return nil
-		}
-		if why := schema.Validate(e.ContentType, e.Data); why != nil {
-			failed++
-			list(e, why.Error())
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) error {
-		options.Failures = o.failures
-		erasure, err := dryrun.ErasedSchema(s.ctx, db, schema, options)
-		failed += erasure.Failed
-		for _, f := range erasure.Failures {
-			list(&f.Event, f.Reason())
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if events == 0 {
+	if r.Events == 0 {
 		fmt.Fprintf(s.err, "firn: no events were checked: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
 	}
-	err = s.print.Object(
-		output.Bool("ok", failed == 0), output.Text("schema", next.Name), output.Number("events", events), output.Number("failed", failed),
-		output.Lines("failures", append([]string{fmt.Sprint(failed)}, texts...), jsonline.List(objects)),
+	err := s.print.Object(
+		output.Bool("ok", failed == 0), output.Text("schema", name), output.Number("events", r.Events), output.Number("failed", failed),
+		output.Lines("failures", texts, jsonline.List(objects)),
 	)
 	if err == nil && failed > 0 {
-		err = fmt.Errorf("the schema would refuse %d of %s", failed, plural(events, "event"))
+		err = fmt.Errorf("the schema would refuse %d of %s", failed, plural(r.Events, "event"))
 	}
-	return s.endCheck(next, o.accepted, err)
+	return err
 }

@@ -48,7 +48,7 @@ func runSchemaSuggest(s *session, category string, all bool) error {
 		return err
 	}
 	drafts, sampled := schemadraft.New(category), false
-	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
+	err := s.dryRun(func(db dryrun.Events, o dryrun.Options) (err error) {
 		var types []string
 		if !all {
 			const countingLasts = 3 * time.Second

@@ -71,36 +71,26 @@ effect or a likely mistake.`,
 }
 
 func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition, source []byte) error {
-	inForce, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
+	groups, err := s.db.Groups(s.ctx)
 	if err != nil {
 		return err
 	}
-	var report *dryrun.UpcasterReport
-	err = s.dryRun(func(db dryrun.Store, options dryrun.Options) (err error) {
-		options.Failures, options.Samples = o.failures, o.samples
-		report, err = dryrun.Upcaster(s.ctx, db, source, inForce, options)
-		return err
+	next := &firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source}
+	return s.check(next, deploy.Options{Failures: o.failures, Upcasts: o.samples}, o.accepted, func(r *dryrun.Report) error {
+		defer s.noteUpcasterDependents(u.Name, source)
+		return s.upcasterReport(u, &r.Upcast, &r.Erasure, dryrun.AffectedGroups(groups, u))
 	})
-	if err != nil {
-		return err
-	}
-	if o.samples == 0 {
-		report.Samples = nil
-	}
-	err = s.upcasterReport(u, report)
-	s.noteUpcasterDependents(u.Name, source)
-	return s.endCheck(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source}, o.accepted, err)
 }
 
-func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterReport) error {
-	failed := r.Failed + r.Erasure.Failed
+func (s *session) upcasterReport(u *upcaster.Definition, r *upcaster.Report, erasure *dryrun.ErasureReport, groups []string) error {
+	failed := r.Failed + erasure.Failed
 	fields := []output.Field{
 		output.Bool("ok", failed == 0), output.Text("upcaster", u.Name), output.Text("category", u.Category),
 		output.Number("events", r.Events), output.Number("changed", r.Changed), output.Number("failed", failed),
-		countsField(r.Report), failuresField(r), groupsField(r.Groups),
+		countsField(r), failuresField(r, erasure), groupsField(groups),
 	}
-	if len(u.Personal) > 0 || r.Erasure.Erasable > 0 {
-		fields = append(fields, output.Number("erasable", r.Erasure.Erasable))
+	if len(u.Personal) > 0 || erasure.Erasable > 0 {
+		fields = append(fields, output.Number("erasable", erasure.Erasable))
 	}
 	if len(r.Samples) > 0 && s.print.Format == "json" {
 		fields = append(fields, output.Samples(r.Samples))
@@ -134,8 +124,8 @@ func countsField(r *upcaster.Report) output.Field {
 	return output.Lines("types", texts, jsonline.List(objects))
 }
 
-func failuresField(r *dryrun.UpcasterReport) output.Field {
-	texts, objects := []string{fmt.Sprint(r.Failed + r.Erasure.Failed)}, [][]byte{}
+func failuresField(r *upcaster.Report, erasure *dryrun.ErasureReport) output.Field {
+	texts, objects := []string{fmt.Sprint(r.Failed + erasure.Failed)}, [][]byte{}
 	add := func(e *firn.Event, text string, why *upcaster.Error, more ...output.Field) {
 		texts = append(texts, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, text))
 		objects = append(objects, output.ObjectLine(append([]output.Field{
@@ -147,7 +137,7 @@ func failuresField(r *dryrun.UpcasterReport) output.Field {
 	for _, f := range r.Failures {
 		add(&f.Event, f.Err.Error(), f.Err)
 	}
-	for _, f := range r.Erasure.Failures {
+	for _, f := range erasure.Failures {
 		add(&f.Event, f.Reason(), &upcaster.Error{Action: "erase", Reason: f.Cause}, output.Text("rule", f.Rule))
 	}
 	return output.Lines("failures", texts, jsonline.List(objects))

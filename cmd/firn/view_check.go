@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
@@ -62,5 +63,7 @@ func runViewCheck(s *session, source []byte, accepted deploy.Acceptance) error {
 	if check.Failed > 0 {
 		err = firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))
 	}
-	return s.endCheck(&firn.Definition{Class: firn.ViewDefinition, Name: check.Name, Source: source}, accepted, err)
+	_ = s.print.W.Flush() // the command's last flush reports the error
+	next := &firn.Definition{Class: firn.ViewDefinition, Name: check.Name, Source: source}
+	return s.check(next, deploy.Options{}, accepted, func(*dryrun.Report) error { return err })
 }

@@ -24,14 +24,10 @@ func repeat(n int, text string) string {
 	return all.String()
 }
 
-type storeWithoutGroups struct{ firn.Store }
-
-func (storeWithoutGroups) Groups(context.Context) ([]firn.Group, error) { return nil, nil }
-
 // tryWithinCap loads a file, and runs its folds and upcasters on one event. It returns the error of loading.
 func tryWithinCap(t *testing.T, text string) (err error) {
 	t.Helper()
-	store := storeWithoutGroups{firn.Memory()}
+	store := firn.Memory()
 	if _, err := store.Append(t.Context(), firn.To("cart-7", firn.Any, firn.Draft{Type: "A", Data: []byte(`{"a":1}`)})); err != nil {
 		t.Fatal(err)
 	}
@@ -41,9 +37,10 @@ func tryWithinCap(t *testing.T, text string) (err error) {
 	parsers := deploy.Parsers{View: noViews, Group: func(g firn.Group) (firn.Group, error) { return g, nil }}
 	allocated := testenv.Allocated(func() {
 		if _, err = deploy.Load([]deploy.File{{Path: "a.yaml", Text: []byte(text)}}, parsers); err == nil {
-			o := dryrun.Options{Head: 1, Workers: 1, Failures: 1}
-			_, _ = dryrun.Fold(t.Context(), store, []byte(text), o)
-			_, _ = dryrun.Upcaster(t.Context(), store, []byte(text), nil, o)
+			for name, class := range map[string]firn.DefinitionClass{"x": firn.FoldDefinition, "u": firn.UpcasterDefinition} {
+				change := dryrun.Change{Next: []firn.Definition{{Class: class, Name: name, Source: []byte(text)}}, All: true}
+				_, _ = dryrun.Check(t.Context(), store, change, dryrun.Options{Head: 1, Workers: 1, Failures: 1})
+			}
 		}
 	})
 	const bytesMax = 300 << 20 // allocated in total, most of it garbage

@@ -32,6 +32,8 @@ type Options struct {
 
 	// Check is [dryrun.Change.Check]. Notes then show stored values, even without examples.
 	Check bool
+
+	Failures, Upcasts int // the most that the report of a check lists; see [dryrun.Change]
 }
 
 // readersPerCore keeps the cores busy while reads of single streams are on their way.
@@ -68,14 +70,14 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {
 	return &dryrun.Change{
 		InForce: t.state.definitions(Kind.isDefinition), Next: next, Succession: t.state.succession,
-		All: !o.Sample, Check: o.Check, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
+		All: !o.Sample, Check: o.Check, Upcasts: o.Upcasts, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
 	}
 }
 
 func (t Trial) options(o *Options) dryrun.Options {
 	return dryrun.Options{
 		Now: time.Now().Add(o.ClockAhead), Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
-		Failures: failuresCompared, Samples: o.Examples, NoValues: o.Examples == 0 && !o.Check, MayRead: t.state.mayRead, ParseView: t.parsers.View,
+		Failures: cmp.Or(o.Failures, failuresCompared), Samples: o.Examples, NoValues: o.Examples == 0 && !o.Check, MayRead: t.state.mayRead, ParseView: t.parsers.View,
 	}
 }
 

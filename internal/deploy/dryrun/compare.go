@@ -23,7 +23,10 @@ type Change struct {
 	Next    []firn.Definition // an empty source deletes
 
 	All   bool // read every event, not a sample
-	Check bool // find the notes and totals of Next, even where it is in force
+	Check bool // find the notes and totals of Next, even where it is in force, and fill the Report
+
+	Upcasts int  // the samples of each type and version in the report on an upcaster
+	isBrief bool // see [Check]
 
 	// Needed yields the snapshots that cover hidden events. Their State is not used.
 	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
@@ -45,6 +48,7 @@ type Effects struct {
 	Warnings []string // likely mistakes
 	Sampled  bool     // some findings are about a sample
 
+	Report   Report
 	Evidence map[string]*Evidence // by name, for the folds with constraints that are computed again
 }
 
@@ -81,6 +85,11 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 	if err != nil {
 		return nil, err
 	}
+	if change.Check {
+		if err := c.beginReport(); err != nil {
+			return nil, err
+		}
+	}
 	c.store, c.events = store, store
 	c.compareDefaultFolds()
 	followers := c.checkable(c.affected())
@@ -94,7 +103,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 		return nil, err
 	}
 	for _, f := range followers {
-		if c.recomputes(f) || c.changes(f.Class, f.Name) {
+		if isAffected := c.recomputes(f) && !c.isBrief; isAffected || c.changes(f.Class, f.Name) {
 			if err := c.compareRows(ctx, c.before.follower(f), f); err != nil {
 				return nil, err
 			}
@@ -103,7 +112,11 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds, c.noteWeakUniques, c.notePauses} {
+	steps := []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds, c.noteWeakUniques, c.notePauses}
+	if change.isBrief {
+		steps = []func(context.Context) error{c.compareSchemas}
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -298,7 +311,8 @@ func (c *comparison) followed(f *Follower) []string {
 	return f.Prefixes
 }
 
-// checkable drops what the caller may not read, and reports it as unchecked.
+// checkable drops what the caller may not read, and reports it as unchecked. A check tries it
+// on the events that the caller sees.
 func (c *comparison) checkable(followers []*Follower) []*Follower {
 	unreadable := func(subject string, prefixes ...string) bool {
 		i := slices.IndexFunc(prefixes, func(prefix string) bool { return !c.mayRead(prefix) })
@@ -306,7 +320,7 @@ func (c *comparison) checkable(followers []*Follower) []*Follower {
 			text := "the effect is unknown, because this user may not read " + streamsWith(prefixes[i])
 			c.Findings = append(c.Findings, Finding{Kind: Unchecked, Subject: subject, Harmful: true, Text: text})
 		}
-		return i >= 0
+		return i >= 0 && !c.Check
 	}
 	c.categories = slices.DeleteFunc(c.categories, func(category string) bool { return unreadable(eventsOf(category), prefixOf(category)) })
 	c.Schemas = slices.DeleteFunc(c.Schemas, func(s Schema) bool { return unreadable("schema "+s.Name, prefixOf(s.Category)) })

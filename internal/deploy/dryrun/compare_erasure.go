@@ -93,6 +93,10 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 	if after == nil || err != nil {
 		return err
 	}
+	c.Report.Erasure = after.finish()
+	if c.Report.Failed > 0 && c.changesAny(firn.FoldDefinition) { // a fold's report counts streams
+		c.Report.Erasure = ErasureReport{}
+	}
 	sampled := c.sample.lacks(c.prefixes(followers))
 	notes, remarks := c.erasureNotes(after, sampled)
 	c.Notes = append(c.Notes, remarks...)
@@ -137,7 +141,8 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 func (c *comparison) erasureNotes(r *erasureRun, sampled bool) (notes, remarks []string) {
 	notes, remarks = slices.Clone(r.report.Notes), slices.Clone(r.report.Remarks)
 	for _, u := range r.upcasters {
-		if c.changes(firn.UpcasterDefinition, u.Name) && r.report.Erasable > 0 && !sampled { // else a path may match elsewhere
+		isConclusive := (r.report.Erasable > 0 || c.isBrief) && !sampled // else a path may match elsewhere
+		if c.changes(firn.UpcasterDefinition, u.Name) && isConclusive {
 			mistakes, others := r.notes(u)
 			notes, remarks = append(notes, mistakes...), append(remarks, others...)
 		}
@@ -158,5 +163,11 @@ func (c *comparison) tryErasures(ctx context.Context, s side, followers []*Follo
 	for _, prefix := range c.prefixes(followers) {
 		categories = append(categories, firn.Category(prefix))
 	}
-	return r, r.tryAll(ctx, widestCategories(categories), s.schemas, followers)
+	r.schemas, r.triesSteps = s.schemas, c.changesAny(firn.UpcasterDefinition)
+	if !r.triesSteps { // the others fail alike on both sides
+		r.schemas = slices.DeleteFunc(slices.Clone(s.schemas), func(other Schema) bool {
+			return !slices.ContainsFunc(c.Schemas, func(changed Schema) bool { return changed.Name == other.Name })
+		})
+	}
+	return r, r.tryAll(ctx, widestCategories(categories), followers)
 }

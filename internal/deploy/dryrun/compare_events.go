@@ -100,6 +100,7 @@ func (c *comparison) compareSchemas(ctx context.Context) error {
 		f := Finding{Kind: Misfits, Subject: "schema " + s.Name, Sampled: c.sample.lacks([]string{prefixOf(s.Category)})}
 		q := prefixQuery(prefixOf(s.Category))
 		q.Types = s.Types()
+		isChecked := c.Check && c.changes(firn.SchemaDefinition, s.Name)
 		err := c.eachEvent(ctx, f.Subject, q, func(e *firn.Event) error {
 			isFor := s.IsFor(e.Stream, e.Type, e.Schema)
 			if isFor || s.closes() {
@@ -111,7 +112,11 @@ func (c *comparison) compareSchemas(ctx context.Context) error {
 			refuses := func(old Schema) bool {
 				return old.IsFor(e.Stream, e.Type, e.Schema) && old.Validate(e.ContentType, e.Data) != nil
 			}
-			if why := s.Validate(e.ContentType, e.Data); why != nil && !slices.ContainsFunc(c.before.schemas, refuses) {
+			why := s.Validate(e.ContentType, e.Data)
+			if why != nil && isChecked {
+				c.Report.fail(*e, why.Error(), c.Failures)
+			}
+			if why != nil && !slices.ContainsFunc(c.before.schemas, refuses) {
 				f.Failed++
 				c.example(&f, "%s: %s", nameOf(e), clip(why.Error()))
 			}
@@ -119,6 +124,9 @@ func (c *comparison) compareSchemas(ctx context.Context) error {
 		})
 		if err != nil {
 			return err
+		}
+		if isChecked {
+			c.Report.Events = f.Total
 		}
 		f.Harmful, f.Text = f.Failed > 0, fmt.Sprintf("it would refuse %d of %s", f.Failed, Count(f.Total, "stored event"))
 		c.Findings = append(c.Findings, f)

@@ -2,9 +2,7 @@ package dryrun
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/spelling"
@@ -38,19 +36,24 @@ func (c *comparison) observeFollower(f *Follower) *observed {
 func (c *comparison) observeUpcasters(ctx context.Context) error {
 	for _, u := range c.after.upcasters {
 		prefix := prefixOf(u.Category)
-		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
+		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) && !c.Check {
 			continue
 		}
 		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
 		for _, before := range c.before.upcasters {
 			if before.Name == u.Name && before.Category == u.Category {
 				w.deployed = upcasterObserver(before, &c.Options)
+			} else if before.Name == u.Name && c.Check { // the events of its old category lose it
+				prefix = ""
 			}
 		}
 		c.remarkOnPrograms(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs())
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
 			w.watch(stored)
 			w.deployed.watch(stored)
+			if c.Check {
+				return c.Report.Upcast.Add(ctx, c.after.registry, stored)
+			}
 			return nil
 		})
 		if err != nil {
@@ -114,52 +117,4 @@ func (c *comparison) isMisspeltInRule(s *Schema) bool {
 		categories := w.filter.categories()
 		return s.Category == "" || categories[0] == "" || slices.Contains(categories, s.Category)
 	})
-}
-
-// The check of a view is one request, and its trial build takes half of the usual timeout.
-const (
-	viewReplayLasts = 2500 * time.Millisecond
-	viewSampleLasts = time.Second
-	viewNamesLast   = 2 * time.Second
-)
-
-// ViewNotes returns the notes on a view, except those of its [RowStats]. It reads a sample unless all is true.
-func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Options) ([]string, error) {
-	upcasters, err := o.readUpcasters()
-	if err != nil {
-		return nil, err
-	}
-	o.sampleLasts = viewSampleLasts
-	c := &comparison{Options: o, Change: &Change{All: all}, events: store}
-	if c.after.shapes, err = newShapes(upcasters); err != nil {
-		return nil, err
-	}
-	if c.after.readers, err = o.readReaders(firn.FoldDefinition); err != nil {
-		return nil, err
-	}
-	view, err := o.ParseView(&firn.Definition{Source: source}, c.after.folds)
-	if err != nil {
-		return nil, err
-	}
-	if !all {
-		if c.sample, err = takeSample(ctx, store, view.Prefixes, view.Types, &c.Options); err != nil {
-			return nil, err
-		}
-		c.events = c.sample
-	}
-	limited, cancel := context.WithTimeout(ctx, viewReplayLasts)
-	defer cancel()
-	t := c.newTally(nil, view)
-	err = c.replayTogether(limited, t, view.Prefixes) // it is faster than by streams
-	isLate := err != nil && limited.Err() != nil && ctx.Err() == nil
-	if err != nil && !isLate {
-		return nil, err
-	}
-	names := c.namesWith(store, c.after.registry)
-	names.left = viewNamesLast
-	notes, err := t.observer.notes(ctx, names)
-	if isLate {
-		notes = append(notes, fmt.Sprintf("the check for misspelt names ran out of time after %s; firn apply --dry-run checks all events", Count(t.observer.events, "event")))
-	}
-	return notes, err
 }

@@ -23,6 +23,9 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	if c.recomputes(after) { // else only its text changes
 		t.past, t.evidence = c.newPastTally(before, after), newEvidence(before, after)
 	}
+	if c.Check && after.Class == firn.FoldDefinition && c.changes(after.Class, after.Name) {
+		t.report = &foldReport{report: &c.Report, most: c.Failures}
+	}
 	if before != nil {
 		t.observer.deployed = before.observer(&c.Options)
 	}
@@ -38,7 +41,7 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 	if t.evidence != nil {
 		return c.finishEvidence(ctx, t, sampled)
 	}
-	if w := c.observeFollower(after); after.Class == firn.ViewDefinition {
+	if w := c.observeFollower(after); after.Class == firn.ViewDefinition && !c.isBrief { // a trial build has its own statistics
 		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
 			return err
 		}
@@ -123,7 +126,9 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 		if len(failed) > 0 && failed[0].ofKeys {
 			failed[0].key, unkeyed[i] = e.Stream, failed[0]
 		}
-		shown[i] = e.Event
+		if shown[i] = e.Event; i == 1 {
+			r.tally.report.add(r.rows[i].Fold, &shown[i], r.rows[i].byKey[e.Stream])
+		}
 	}
 	if unkeyed[0] == nil && unkeyed[1] != nil { // only views with a key, which have one replay at a time
 		r.tally.addFailure(unkeyed[1])

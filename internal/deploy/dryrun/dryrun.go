@@ -1,6 +1,6 @@
 // Package dryrun tries definitions on the stored history, also as erasures would leave it, and
-// changes nothing. [Fold] and [Upcaster] say where one definition fails. [Compare] says what a change
-// of any number of them does to the answers. It reads through the caller's own store, so it sees only
+// changes nothing. [Compare] says what a change of any number of them does to the answers, and
+// [Check] where one fails. It reads through the caller's own store, so it sees only
 // what the caller may see.
 package dryrun
 
@@ -19,19 +19,13 @@ type Events interface {
 	Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn.StreamInfo, error]
 }
 
-// Store is where the history is.
-type Store interface {
-	Events
-	Groups(ctx context.Context) ([]firn.Group, error)
-}
-
 // Options configure a dry run.
 type Options struct {
 	Head     firn.Position // later events are left out, so that all reads see the same history
 	OneNode  bool          // the store is one node that has reached Head: reads need not ask the leader
 	Workers  int           // at least 1
 	Failures int           // how many are listed, at least 1; all are counted
-	Samples  int           // of each type and version that an upcaster changes; 0: one
+	Samples  int           // the most examples of a finding
 	Now      time.Time     // from which the retention of a view's history counts
 	NoValues bool          // notes must not show what is stored
 
@@ -52,9 +46,8 @@ type Options struct {
 	sampleLasts time.Duration // 0: the constant of that name
 
 	// These are for the events of tests; see [ExampleNotes].
-	examplesOnly bool
-	place        func(firn.Position) string
-	locate       Locator
+	place  func(firn.Position) string
+	locate Locator
 }
 
 func (o *Options) mayRead(prefix string) bool { return o.MayRead == nil || o.MayRead(prefix) }

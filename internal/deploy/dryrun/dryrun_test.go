@@ -4,7 +4,6 @@ package dryrun
 
 import (
 	"context"
-	"slices"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -30,43 +29,31 @@ func hundredEvents(t *testing.T) memory {
 	return db
 }
 
-func TestRangesAreTheWholeHistory(t *testing.T) {
-	db := hundredEvents(t)
-	for _, query := range []firn.Query{{All: true}, {Category: "a"}, {Category: "none"}} {
-		r := &rangeReader{store: db, query: query, head: 100}
-		var got, want []firn.Position
-		ranges := r.ranges(t.Context(), 9, 2)
-		for _, events := range ranges {
-			for e, err := range events {
-				if err != nil {
-					t.Fatal(err)
-				}
-				got = append(got, e.Position)
-			}
-		}
-		for e := range db.Read(t.Context(), query) {
-			want = append(want, e.Position)
-		}
-		if len(ranges) != 8 || !slices.Equal(got, want) || r.done.Load() != 100 {
-			t.Errorf("%+v: %d ranges gave %v, want %v; %d positions are done", query, len(ranges), got, want, r.done.Load())
-		}
+// check tries one definition, whose name is u, beside those of the options and some upcasters.
+func check(t *testing.T, db Events, class firn.DefinitionClass, source string, upcasters []firn.Definition, o Options) (*Report, []string) {
+	t.Helper()
+	next := firn.Definition{Class: class, Name: "u", Source: []byte(source)}
+	effects, err := Check(t.Context(), db, Change{InForce: upcasters, Next: []firn.Definition{next}, All: true}, o)
+	if err != nil {
+		t.Fatal(err)
 	}
+	return &effects.Report, effects.NotesOn(&next)
 }
 
-func TestUnreadableUpcasterIsLeftOut(t *testing.T) {
-	u := []byte("{upcaster: new, category: a, steps: [{type: T, from: 1, to: 2, jq: .n = 1}]}")
+func TestCheckBesideOtherUpcasters(t *testing.T) {
+	const u = "{upcaster: u, category: a, steps: [{type: T, from: 1, to: 2, jq: .n = 1}]}"
 	db := hundredEvents(t)
-	for name, want := range map[string]struct{ events, notes int }{
-		"other": {events: 69, notes: 1},
-		"new":   {events: 100}, // the one that is replaced may have been about any category
+	for _, c := range []struct {
+		name, source  string
+		events, notes int
+	}{
+		{"unreadable", "of a later release", 69, 1},
+		{"u", "{upcaster: u, category: b, steps: [{type: T, from: 1, to: 2}]}", 100, 0}, // the events of b lose it
 	} {
-		inForce := []firn.Definition{{Name: name, Source: []byte("of a later release"), Numbers: firn.DecimalNumbers}}
-		r, err := Upcaster(t.Context(), db, u, inForce, Options{Head: 100, Workers: 1, Failures: 1})
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if int(r.Events) != want.events || r.Changed != 69 || len(r.Remarks) != want.notes {
-			t.Errorf("%s: %d events, %d changed, notes %q; want %+v", name, r.Events, r.Changed, r.Remarks, want)
+		inForce := []firn.Definition{{Class: firn.UpcasterDefinition, Name: c.name, Source: []byte(c.source), Numbers: firn.DecimalNumbers}}
+		r, notes := check(t, db, firn.UpcasterDefinition, u, inForce, Options{Head: 100, Workers: 1, Failures: 1})
+		if int(r.Upcast.Events) != c.events || r.Upcast.Changed != 69 || len(notes) != c.notes {
+			t.Errorf("%s: %d events, %d changed, notes %q", c.name, r.Upcast.Events, r.Upcast.Changed, notes)
 		}
 	}
 }

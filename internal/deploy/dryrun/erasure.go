@@ -44,6 +44,8 @@ type erasureRun struct {
 	progress func(done, total uint64) // may be nil
 	events   uint64                   // read so far
 
+	triesSteps bool // the failures of the upcasters themselves count
+
 	reached    map[string]map[string]bool       // by subject, the categories in which events would change
 	unfollowed map[string][]upcaster.Unfollowed // by key
 	unruled    map[keyedForm]uint64             // events with a subject that no rule fits
@@ -84,28 +86,10 @@ func newErasureRun(store Events, upcasters []*upcaster.Definition, o Options) (_
 	return r, err
 }
 
-// tryUpcasters tries the erased events of a category ("": all) on the steps, and on all schemas,
-// folds and views. Its notes are about one of the upcasters.
-func tryUpcasters(ctx context.Context, store Store, upcasters []*upcaster.Definition, u *upcaster.Definition, category string, o Options) (ErasureReport, error) {
-	r, err := newErasureRun(store, upcasters, o)
-	if r == nil || err != nil {
-		return ErasureReport{}, err
-	}
-	all, err := o.readReaders(readerClasses...)
-	if err != nil {
-		return ErasureReport{}, err
-	}
-	err = r.tryAll(ctx, []string{category}, all.schemas, all.followers)
-	notes, remarks := r.notes(u)
-	r.report.Notes, r.report.Remarks = append(r.report.Notes, notes...), slices.Concat(all.notes, r.report.Remarks, remarks)
-	return r.finish(), err
-}
-
 // tryAll tries the erased events of some categories on the steps, schemas and followers.
-func (r *erasureRun) tryAll(ctx context.Context, categories []string, schemas []Schema, followers []*Follower) error {
-	r.schemas = schemas
+func (r *erasureRun) tryAll(ctx context.Context, categories []string, followers []*Follower) error {
 	for _, category := range categories {
-		if err := r.eachStored(ctx, category, r.tryEvent); err != nil {
+		if err := r.tryStored(ctx, category); err != nil {
 			return err
 		}
 	}
@@ -117,17 +101,8 @@ func (r *erasureRun) tryAll(ctx context.Context, categories []string, schemas []
 	return nil
 }
 
-// runInForce returns a run with the upcasters in force, or nil if these erase nothing.
-func runInForce(store Store, o Options) (*erasureRun, error) {
-	upcasters, err := o.readUpcasters()
-	if err != nil {
-		return nil, err
-	}
-	return newErasureRun(store, upcasters, o)
-}
-
-// eachStored calls do for each event of the rules' types, once for each key of subjects.
-func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ctx context.Context, stored *firn.Event, c *change) error) error {
+// tryStored tries each event of the rules' types, once for each key of subjects.
+func (r *erasureRun) tryStored(ctx context.Context, category string) error {
 	if r.Head == 0 {
 		return nil
 	}
@@ -146,7 +121,7 @@ func (r *erasureRun) eachStored(ctx context.Context, category string, do func(ct
 			if c.rules != "" {
 				erasable, r.reached[subject][firn.Category(e.Stream)] = true, true
 			}
-			if err := do(ctx, &e, &c); err != nil {
+			if err := r.tryEvent(ctx, &e, &c); err != nil {
 				return err
 			}
 		}
@@ -230,7 +205,7 @@ func eraseAll(rules *upcaster.Personal, e firn.Event, subjects []string) (_ firn
 
 // tryEvent tries one erased event on the steps, and on the schemas of its stored and of today's shape.
 func (r *erasureRun) tryEvent(ctx context.Context, stored *firn.Event, c *change) error {
-	if c.refusal != "" {
+	if c.refusal != "" && r.triesSteps {
 		r.fail(stored, c.refusedRule, c.refusal)
 	}
 	if c.rules == "" {
@@ -244,7 +219,7 @@ func (r *erasureRun) tryEvent(ctx context.Context, stored *firn.Event, c *change
 	if err != nil {
 		return err
 	}
-	if after.Fault != nil && before.Fault == nil {
+	if after.Fault != nil && before.Fault == nil && r.triesSteps {
 		r.fail(stored, c.rules, after.Fault.Error())
 	}
 	for i := range r.schemas {

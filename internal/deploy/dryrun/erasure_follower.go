@@ -11,21 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/noevents"
-	"github.com/firndb/firn/snapshot"
 )
-
-// tryFold tries a fold on the events as the rules in force would erase them.
-func tryFold(ctx context.Context, store Store, fold *snapshot.Declared, o Options) (ErasureReport, error) {
-	r, err := runInForce(store, o)
-	if r == nil || err != nil {
-		return ErasureReport{}, err
-	}
-	err = r.eachStored(ctx, fold.Category(), func(context.Context, *firn.Event, *change) error { return nil })
-	if err == nil {
-		err = r.tryFollower(ctx, foldFollower(fold))
-	}
-	return r.finish(), err
-}
 
 // tryFollower computes its rows with and without erasures, if these change events that it follows.
 func (r *erasureRun) tryFollower(ctx context.Context, f *Follower) error {

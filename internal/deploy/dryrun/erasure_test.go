@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/upcaster"
 )
 
 // people returns a store with four events, and options with one definition in force.
@@ -68,17 +67,14 @@ func TestErasureRules(t *testing.T) {
 			want: []string{"personal rule 1 of u: events that erasures will miss, because they have no tag city:…: 1 of 2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			u := []byte("{upcaster: u, " + c.upcaster + "}")
+			u := "{upcaster: u, " + c.upcaster + "}"
 			db, o := people(t, c.class, c.source)
-			r, err := Upcaster(t.Context(), db, u, nil, o)
-			if err != nil {
-				t.Fatal(err)
-			}
+			r, notes := check(t, db, firn.UpcasterDefinition, u, nil, o)
 			var got []string
 			for _, f := range r.Erasure.Failures {
 				got = append(got, fmt.Sprintf("@%d %s", f.Event.Position, f.Reason()))
 			}
-			got = slices.Concat(got, r.Notes, r.Remarks)
+			got = slices.Concat(got, notes)
 			ok := len(got) == len(c.want) && int(r.Erasure.Failed) == len(r.Erasure.Failures)
 			for i := 0; ok && i < len(got); i++ {
 				ok = strings.HasPrefix(got[i], c.want[i])
@@ -92,13 +88,17 @@ func TestErasureRules(t *testing.T) {
 
 func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
 	db, o := people(t, firn.UpcasterDefinition, "{upcaster: d, "+nameToNull+"}")
-	fold := []byte(greeterFold)
-	if r, err := Fold(t.Context(), db, fold, o); err != nil || r.Failed != 1 || r.Failures[0].Position != 2 {
-		t.Errorf("the fold: %+v, %v; want a failure at 2", r, err)
-	}
-	compile := func() (*upcaster.Schema, error) { return upcaster.NewSchema([]byte(nameSchema)) }
-	if r, err := ErasedSchema(t.Context(), db, Schema{Compile: compile, Type: "Joined", Version: 1}, o); err != nil || r.Failed != 1 || r.Failures[0].Event.Position != 1 {
-		t.Errorf("the schema: %+v, %v; want a failure at 1", r, err)
+	for _, c := range []struct {
+		class  firn.DefinitionClass
+		source string
+		at     firn.Position
+	}{
+		{firn.FoldDefinition, strings.Replace(greeterFold, "fold: d", "fold: u", 1), 2},
+		{firn.SchemaDefinition, `{"type": "Joined", "version": 1, "schema": ` + nameSchema + `}`, 1},
+	} {
+		if r, _ := check(t, db, c.class, c.source, nil, o); r.Erasure.Failed != 1 || r.Erasure.Failures[0].Event.Position != c.at {
+			t.Errorf("the %s: %+v; want a failure at %d", c.class, r, c.at)
+		}
 	}
 }
 
@@ -120,12 +120,9 @@ func TestNoteOnAnErasureThatChangesAProtectedNumber(t *testing.T) {
 		fold := "{fold: d, category: a, " + c.protection + ", on: {Credited: .n += $event.data.amount | .name = $event.data.name}}"
 		_, o := people(t, firn.FoldDefinition, fold)
 		o.Head = 3
-		r, err := Upcaster(t.Context(), db, []byte("{upcaster: u, personal: [{type: Credited, subject: p, "+c.rule+"}]}"), nil, o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(r.Notes) != c.notes || c.notes > 0 && !strings.Contains(r.Notes[0], "changes numbers in the states of the fold d") {
-			t.Errorf("%s, %s: the notes are %q", c.protection, c.rule, r.Notes)
+		_, notes := check(t, db, firn.UpcasterDefinition, "{upcaster: u, personal: [{type: Credited, subject: p, "+c.rule+"}]}", nil, o)
+		if len(notes) != c.notes || c.notes > 0 && !strings.Contains(notes[0], "changes numbers in the states of the fold d") {
+			t.Errorf("%s, %s: the notes are %q", c.protection, c.rule, notes)
 		}
 	}
 }
@@ -158,13 +155,10 @@ func TestNotesOnWhatPersonalRulesMiss(t *testing.T) {
 		{`personal: [{type: Met, subject: p, replace: {/*/name: ""}}]`, name, 2, "erases the fields of all: 1 of 1"},
 		{`personal: [{type: Met, subject: p, item: /*/id, replace: {/*/name: ""}}]`, name, 2, ""},
 	} {
-		u := []byte("{upcaster: u, " + c.checked + "}")
-		inForce := []firn.Definition{{Name: "other", Source: []byte("{upcaster: other, " + c.inForce + "}")}}
-		r, err := Upcaster(t.Context(), db, u, inForce, Options{Head: 3, Workers: 1, Failures: 10})
-		if err != nil {
-			t.Fatal(err)
-		}
-		notes := strings.Join(append(r.Notes, r.Remarks...), "\n")
+		u := "{upcaster: u, " + c.checked + "}"
+		inForce := []firn.Definition{{Class: firn.UpcasterDefinition, Name: "other", Source: []byte("{upcaster: other, " + c.inForce + "}")}}
+		r, all := check(t, db, firn.UpcasterDefinition, u, inForce, Options{Head: 3, Workers: 1, Failures: 10})
+		notes := strings.Join(all, "\n")
 		if r.Erasure.Erasable != c.erasable || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
 			t.Errorf("%s beside %s: %d erasable, notes %s", c.checked, c.inForce, r.Erasure.Erasable, notes)
 		}

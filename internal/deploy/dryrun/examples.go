@@ -32,7 +32,7 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 		}
 		samples = append(samples, sampleOf(events))
 	}
-	o := Options{Head: firn.Position(len(places)), Workers: 1, ParseView: parseView, examplesOnly: true, locate: locate}
+	o := Options{Head: firn.Position(len(places)), Workers: 1, ParseView: parseView, locate: locate}
 	o.place = func(p firn.Position) string { return places[p-1] }
 	c, err := newComparison(&Change{Next: definitions}, o)
 	if err != nil {

@@ -8,9 +8,9 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// affectedGroups returns the names of the groups to which an upcaster would show
+// AffectedGroups returns the names of the groups to which an upcaster would show
 // events in another way, or under another type.
-func affectedGroups(groups []firn.Group, u *upcaster.Definition) []string {
+func AffectedGroups(groups []firn.Group, u *upcaster.Definition) []string {
 	var names []string
 	for i := range groups {
 		g := &groups[i]

@@ -13,7 +13,8 @@ import (
 
 // HidingStore is what [CompareHiding] reads.
 type HidingStore interface {
-	Store
+	Events
+	Groups(ctx context.Context) ([]firn.Group, error)
 	Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)

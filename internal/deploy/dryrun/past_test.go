@@ -62,7 +62,7 @@ func TestVersionsBeyondTheRetentionDoNotCount(t *testing.T) {
 		{20, 5}:  "as far back as its history goes, to 2026-03-21T00:00:00Z",
 		{8, 5}:   "from 2026-03-23T00:00:00Z (position 1)",
 	} {
-		past, p := (&comparison{Options: Options{Now: now}}).newPastTally(view, view), &rowPast{}
+		past, p := (&comparison{Options: Options{Now: now}, Change: &Change{All: true}}).newPastTally(view, view), &rowPast{}
 		before := &row{state: columnRow{value: 1}}
 		for i, ago := range days {
 			at := Since{firn.Position(i + 1), now.AddDate(0, 0, -ago)}

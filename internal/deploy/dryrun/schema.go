@@ -37,16 +37,6 @@ func parseSchema(d *firn.Definition) (s Schema, err error) {
 	return s, nil
 }
 
-// Beside returns the schema as it is in force together with those among some definitions.
-func (s Schema) Beside(inForce []firn.Definition) Schema {
-	for i := range inForce {
-		if other, err := parseSchema(&inForce[i]); err == nil {
-			s.others = append(s.others, other)
-		}
-	}
-	return s
-}
-
 func (s *Schema) closes() bool {
 	if s.Type != upcaster.Undeclared {
 		return false
@@ -92,4 +82,16 @@ func (s *Schema) Validate(contentType string, data []byte) error {
 		return err
 	}
 	return schema.Validate(contentType, data)
+}
+
+// newFault returns why an erased event does not fit, if it did before.
+func (s *Schema) newFault(before, after *firn.Event) error {
+	if !s.IsFor(after.Stream, after.Type, after.Schema) {
+		return nil
+	}
+	why := s.Validate(after.ContentType, after.Data)
+	if why == nil || s.Validate(before.ContentType, before.Data) != nil {
+		return nil
+	}
+	return why
 }

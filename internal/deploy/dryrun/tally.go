@@ -16,6 +16,8 @@ const fieldsMax = 100
 
 // tally counts how the rows of one follower differ.
 type tally struct {
+	report *foldReport // nil unless the fold is checked
+
 	before, after *Follower
 	observer      *observer  // of after
 	past          *pastTally // nil: earlier versions are not compared

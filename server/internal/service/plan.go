@@ -1,11 +1,13 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -67,4 +69,11 @@ func (s planStore) Status(context.Context, string) (wire.ClusterStatus, error) {
 func (s planStore) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
 	d.DryRun = true
 	return s.Guard.Deploy(ctx, firn.NewID(), d)
+}
+
+// DryRun tries one definition on all events that the caller may read.
+func (g Guard) DryRun(ctx context.Context, next firn.Definition, o dryrun.Options) (*dryrun.Effects, error) {
+	change := dryrun.Change{Next: []firn.Definition{next}, All: true, Upcasts: 1, Load: planStore{Guard: g}.Load}
+	effects, err := dryrun.Check(ctx, g, change, o)
+	return effects, cmp.Or(ctx.Err(), err)
 }

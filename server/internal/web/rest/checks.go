@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/service"
+	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -37,8 +37,9 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 	return o, place.Release, nil
 }
 
-func failureAt(e *firn.Event, reason string) jsonapi.CheckFailure {
-	return jsonapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: reason}
+func checkFailure(f *dryrun.Failure) jsonapi.CheckFailure {
+	e := &f.Event
+	return jsonapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: f.Reason}
 }
 
 // Dry-run an upcaster on all stored events.
@@ -55,28 +56,30 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*json
 	if err != nil {
 		return nil, err
 	}
-	change, err := c.upcasterChange(ctx, u.Name, []byte(r.Source))
+	next := firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: []byte(r.Source)}
+	change, err := c.upcasterChange(ctx, u.Name, next.Source)
 	if err != nil {
 		return nil, err
 	}
-	report, err := dryrun.Upcaster(ctx, c.Guard, []byte(r.Source), change.InForce, options)
+	effects, err := c.Guard.DryRun(ctx, next, options)
 	if err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
+		return nil, err
 	}
-	size := 0
+	groups, err := c.Guard.Groups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	report, size := &effects.Report.Upcast, 0
 	samples := slices.DeleteFunc(report.Samples, func(s upcaster.Sample) bool {
 		size += len(s.Before.Data) + len(s.After.Data) + 2*len(s.Before.Metadata)
 		return size > pageBytes
 	})
-	failures := append(
-		mapped(report.Failures, func(f *upcaster.Failure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
-		mapped(report.Erasure.Failures, func(f *dryrun.ErasureFailure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Reason()) })...,
-	)
+	failed, failures := effects.Report.AllFailures(failuresMax)
 	return &jsonapi.UpcasterCheck{
-		Events: report.Events, Changed: report.Changed, Failed: report.Failed + report.Erasure.Failed, Affected: c.affectedBy(ctx, change),
-		Erasable: report.Erasure.Erasable, Groups: report.Groups, Notes: append(report.Notes, report.Remarks...),
+		Events: report.Events, Changed: report.Changed, Failed: failed, Affected: c.affectedBy(ctx, change),
+		Erasable: effects.Report.Erasure.Erasable, Groups: dryrun.AffectedGroups(groups, u), Notes: effects.NotesOn(&next),
 		Types:    mapped(report.Counts, func(n *upcaster.Count) jsonapi.TypeCount { return jsonapi.TypeCount(*n) }),
-		Failures: failures[:min(len(failures), failuresMax)],
+		Failures: mapped(failures, checkFailure),
 		Samples: mapped(samples, func(s *upcaster.Sample) jsonapi.Sample {
 			return jsonapi.Sample{Before: jsonapi.Event{Event: s.Before}, After: jsonapi.Event{Event: s.After}}
 		}),
@@ -93,12 +96,16 @@ func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.
 	if err := deploy.CheckCost([]byte(r.Source)); err != nil {
 		return nil, err
 	}
-	report, err := dryrun.Fold(ctx, c.Guard, []byte(r.Source), options)
+	fold, err := snapshot.Parse([]byte(r.Source), firn.DecimalNumbers)
 	if err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
+		return nil, err
 	}
-	return &jsonapi.FoldCheck{
-		Streams: report.Streams, Events: report.Events, Failed: report.Failed, Notes: report.Notes,
-		Failures: mapped(report.Failures, func(f *dryrun.Failure) jsonapi.CheckFailure { return jsonapi.CheckFailure(*f) }),
-	}, nil
+	next := firn.Definition{Class: firn.FoldDefinition, Name: fold.Name(), Source: []byte(r.Source)}
+	effects, err := c.Guard.DryRun(ctx, next, options)
+	if err != nil {
+		return nil, err
+	}
+	report := &effects.Report
+	failed, failures := report.AllFailures(failuresMax)
+	return &jsonapi.FoldCheck{Streams: report.Streams, Events: report.Events, Failed: failed, Notes: effects.NotesOn(&next), Failures: mapped(failures, checkFailure)}, nil
 }

@@ -15,9 +15,9 @@ import (
 )
 
 // history yields events of three types; every 10th of type T fails.
-func history(from, n int) iter.Seq2[firn.Event, error] {
+func history(n int) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
-		for i := from; i < from+n; i++ {
+		for i := range n {
 			e := firn.Event{Stream: fmt.Sprint("s-", i%7), Position: firn.Position(i + 1), Type: "T", Schema: uint32(i % 2), ContentType: firn.JSON, Data: []byte(`{"n":"1.50"}`)}
 			switch {
 			case i%3 == 1:
@@ -34,28 +34,25 @@ func history(from, n int) iter.Seq2[firn.Event, error] {
 	}
 }
 
-func TestCheck(t *testing.T) {
-	r := registry(t, steps(t, "{type: T, from: 1, to: 2, convert: {/n: number}}"))
+func reportOn(t *testing.T, r *upcaster.Registry, events iter.Seq2[firn.Event, error]) (*upcaster.Report, error) {
+	report := &upcaster.Report{FailuresMax: 5, SamplesMax: 2}
+	for e := range events {
+		if err := report.Add(t.Context(), r, &e); err != nil {
+			return nil, err
+		}
+	}
+	return report, nil
+}
+
+func TestReport(t *testing.T) {
 	const n = 30_000
-	cut := 1 + rand.New(rand.NewPCG(testenv.Seed(t), 0)).IntN(n-1)
-	for name, sources := range map[string][]iter.Seq2[firn.Event, error]{
-		"one source":               {history(0, n)},
-		fmt.Sprint("cut at ", cut): {history(cut, n-cut), history(0, cut)},
-		"many":                     {history(25_000, 5_000), history(0, 5_000), history(5_000, 5_000), history(20_000, 5_000), history(10_000, 10_000)},
-	} {
-		last := uint64(0)
-		report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{Failures: 5, Samples: 2, Workers: 3, Progress: func(seen uint64) {
-			if seen < last {
-				t.Errorf("progress went back from %d to %d", last, seen)
-			}
-			last = seen
-		}}, sources...)
-		if err != nil {
-			t.Fatal(name, err)
-		}
-		if last != n || report.Events != n || report.Changed != 9000 || report.Failed != 1000 || report.Uncounted != 0 {
-			t.Errorf("%s: seen %d, report %d events, %d changed, %d failed", name, last, report.Events, report.Changed, report.Failed)
-		}
+	report, err := reportOn(t, registry(t, steps(t, "{type: T, from: 1, to: 2, convert: {/n: number}}")), history(n))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if report.Events != n || report.Changed != 9000 || report.Failed != 1000 || report.Uncounted != 0 {
+		t.Errorf("%d events, %d changed, %d failed", report.Events, report.Changed, report.Failed)
+	}
 		text := ""
 		for _, c := range report.Counts {
 			text += fmt.Sprintf("%s %d: %d %d %d\n", c.Type, c.Schema, c.Events, c.Changed, c.Failed)
@@ -78,38 +75,17 @@ T 2: 10000 0 0
 @7 0 {"n":"1.50"} -> 2 {"n":1.50}
 `
 		if text != want {
-			t.Errorf("%s:\n%s\nwant\n%s", name, text, want)
-		}
+			t.Errorf("%s\nwant\n%s", text, want)
 	}
 }
 
-func TestCheckEnds(t *testing.T) {
-	r := registry(t)
-	broken := errors.New("the disk is gone")
-	_, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{}, history(0, 100_000), func(yield func(firn.Event, error) bool) { yield(firn.Event{}, broken) })
-	if !errors.Is(err, broken) {
-		t.Errorf("a source that fails: %v", err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	_, err = upcaster.Check(ctx, r, upcaster.CheckOptions{Progress: func(uint64) { cancel() }}, func(yield func(firn.Event, error) bool) {
-		for yield(firn.Event{Stream: "s", Type: "T"}, nil) {
-		}
-	})
-	if !errors.Is(err, context.Canceled) {
-		t.Errorf("cancelled: %v", err)
-	}
-	report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{})
-	if err != nil || report.Events != 0 {
-		t.Errorf("no sources: %+v, %v", report, err)
-	}
-}
 
 // What is kept is bounded, however large the events are and however many types
 // there are.
-func TestCheckIsBounded(t *testing.T) {
+func TestReportIsBounded(t *testing.T) {
 	r := registry(t, steps(t, "{type: T, from: 1, to: 2, convert: {/n: number}}"))
 	big := []byte(`{"n":"x","text":"` + strings.Repeat("x", upcaster.KeptDataBytes) + `"}`)
-	report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{}, func(yield func(firn.Event, error) bool) {
+	report, err := reportOn(t, r, func(yield func(firn.Event, error) bool) {
 		for i := range upcaster.CountsMax + 3 {
 			if !yield(firn.Event{Stream: "s", Position: 1, Type: fmt.Sprint("X", i)}, nil) {
 				return
