@@ -56,6 +56,8 @@ func runSchemaSuggest(s *session, category string, all bool) error {
 			defer cancel()
 			types = spelling.Types(ctx, s.db, category)
 		}
+		o.Progress = s.progress("check", func() {})
+		defer s.eraseBar()
 		sampled, err = dryrun.EachOfCategory(s.ctx, db, category, all, types, o, drafts.Add)
 		return err
 	})

@@ -17,7 +17,6 @@ import (
 )
 
 type upcasterCheckOptions struct {
-	path     string
 	failures int
 	samples  int
 	accepted deploy.Acceptance
@@ -49,11 +48,10 @@ effect or a likely mistake.`,
 		Example: `  firn upcaster check order-shape.yaml --sample 2`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			o.path = words[0]
 			if o.failures < 1 || o.samples < 0 {
 				return usage("--failures is %d and --sample is %d; --failures must be at least 1, and --sample at least 0", o.failures, o.samples)
 			}
-			text, _, err := c.readDefinition(o.path)
+			text, _, err := c.readDefinition(words[0])
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ import (
 // noteUnmatched prints the notes that a plan has on a filter. A failure does not fail the command.
 func (s *session) noteUnmatched(filter dryrun.Filter) {
 	_ = s.print.W.Flush() // the command's last flush reports the error
-	err := s.quietDryRun(func(db dryrun.Events, o dryrun.Options) error {
+	err := s.dryRun(func(db dryrun.Events, o dryrun.Options) error {
 		if err := deploy.RequireSomeRead(s.ctx, s.db, ""); err != nil {
 			return err
 		}
