@@ -1,16 +1,12 @@
 package upcaster_test
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"iter"
-	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -53,17 +49,17 @@ func TestReport(t *testing.T) {
 	if report.Events != n || report.Changed != 9000 || report.Failed != 1000 || report.Uncounted != 0 {
 		t.Errorf("%d events, %d changed, %d failed", report.Events, report.Changed, report.Failed)
 	}
-		text := ""
-		for _, c := range report.Counts {
-			text += fmt.Sprintf("%s %d: %d %d %d\n", c.Type, c.Schema, c.Events, c.Changed, c.Failed)
-		}
-		for _, f := range report.Failures {
-			text += fmt.Sprintf("@%d %s %s: %s\n", f.Event.Position, f.Event.Stream, f.Event.Data, f.Err.Reason)
-		}
-		for _, s := range report.Samples {
-			text += fmt.Sprintf("@%d %d %s -> %d %s\n", s.Before.Position, s.Before.Schema, s.Before.Data, s.After.Schema, s.After.Data)
-		}
-		const want = `Other 1: 10000 0 0
+	text := ""
+	for _, c := range report.Counts {
+		text += fmt.Sprintf("%s %d: %d %d %d\n", c.Type, c.Schema, c.Events, c.Changed, c.Failed)
+	}
+	for _, f := range report.Failures {
+		text += fmt.Sprintf("@%d %s %s: %s\n", f.Event.Position, f.Event.Stream, f.Event.Data, f.Err.Reason)
+	}
+	for _, s := range report.Samples {
+		text += fmt.Sprintf("@%d %d %s -> %d %s\n", s.Before.Position, s.Before.Schema, s.Before.Data, s.After.Schema, s.After.Data)
+	}
+	const want = `Other 1: 10000 0 0
 T 1: 10000 9000 1000
 T 2: 10000 0 0
 @1 s-0 {"n":"x"}: number: "x" is not a valid JSON number
@@ -74,11 +70,10 @@ T 2: 10000 0 0
 @4 1 {"n":"1.50"} -> 2 {"n":1.50}
 @7 0 {"n":"1.50"} -> 2 {"n":1.50}
 `
-		if text != want {
-			t.Errorf("%s\nwant\n%s", text, want)
+	if text != want {
+		t.Errorf("%s\nwant\n%s", text, want)
 	}
 }
-
 
 // What is kept is bounded, however large the events are and however many types
 // there are.

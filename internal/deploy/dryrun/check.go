@@ -53,23 +53,21 @@ func Check(ctx context.Context, store Events, change Change, o Options) (*Effect
 func (c *comparison) beginReport() error {
 	c.Report.Upcast = upcaster.Report{FailuresMax: c.Failures, SamplesMax: c.Upcasts}
 	for _, d := range c.After() {
-		isChecked := c.changes(d.Class, d.Name)
-		if d.Class == firn.UpcasterDefinition {
-			if _, err := upcaster.ParseStored(&d); err != nil && isChecked {
-				return err
-			} else if err != nil {
-				c.Notes = append(c.Notes, fmt.Sprintf("the active upcaster %s cannot be read, and is skipped in this check: %v", d.Name, err))
-			}
-		}
-		if d.Class != firn.FoldDefinition || !isChecked {
-			continue
-		}
-		fold, err := snapshot.ParseStored(&d)
-		if err == nil && fold.Constrained() {
+		var err error
+		switch fold := c.after.folds[d.Name]; {
+		case d.Class == firn.UpcasterDefinition && !slices.ContainsFunc(c.after.upcasters, func(u *upcaster.Definition) bool { return u.Name == d.Name }):
+			_, err = upcaster.ParseStored(&d)
+		case d.Class != firn.FoldDefinition || !c.changes(d.Class, d.Name):
+		case fold == nil:
+			_, err = snapshot.ParseStored(&d)
+		case fold.Constrained():
 			err = upcaster.CheckConstrained(fold, slices.Collect(maps.Values(c.before.folds)), c.after.upcasters)
 		}
-		if err != nil {
+		if err != nil && c.changes(d.Class, d.Name) {
 			return err
+		}
+		if err != nil {
+			c.Notes = append(c.Notes, fmt.Sprintf("the active upcaster %s cannot be read, and is skipped in this check: %v", d.Name, err))
 		}
 	}
 	return nil
