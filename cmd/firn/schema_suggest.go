@@ -48,7 +48,7 @@ func runSchemaSuggest(s *session, category string, all bool) error {
 		return err
 	}
 	drafts, sampled := schemadraft.New(category), false
-	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
+	err := s.dryRun(func(db dryrun.Events, o dryrun.Options) (err error) {
 		var types []string
 		if !all {
 			const countingLasts = 3 * time.Second
@@ -56,6 +56,8 @@ func runSchemaSuggest(s *session, category string, all bool) error {
 			defer cancel()
 			types = spelling.Types(ctx, s.db, category)
 		}
+		o.Progress = s.progress("check", func() {})
+		defer s.eraseBar()
 		sampled, err = dryrun.EachOfCategory(s.ctx, db, category, all, types, o, drafts.Add)
 		return err
 	})
