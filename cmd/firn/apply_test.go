@@ -99,7 +99,7 @@ func TestARenameOnThreeNodesUnderLoad(t *testing.T) {
 	}
 
 	awaitMore()
-	o.want(exitOther, "! view pay: 500 of 500 rows change, sum ", "apply", "--examples=3", definitions(t, payView("amount"), amountToCents), "-o", "text")
+	o.want(exitOther, "! view pay: 0 of 500 rows change; 500 fail", "apply", "--examples=3", definitions(t, payView("amount"), amountToCents), "-o", "text")
 	awaitMore()
 	both := definitions(t, payView("cents"), amountToCents)
 	o.want(exitDone, "view pay: 0 of 500 rows change", "apply", both, "--wait=false", "-o", "text")

@@ -46,13 +46,14 @@ func TestDestructiveCommandsAsk(t *testing.T) {
 	if _, err := db.WaitGroup(t.Context(), "g", 11); err != nil {
 		t.Fatal(err)
 	}
+	const limitEffects = "hidden:limit/a,states:fold/a,snapshots:fold/a,progress:group/g:loses-up-event-yet-handle,progress:group/idle:loses-event-yet-handle"
 	for _, test := range []struct{ line, effect string }{
 		{"group drop g --all", "discards 1 of 1 parked event, and releases 9 waiting events"},
 		{"group rewind idle --to end", "skips 10 events"},
 		{"group rewind idle --to start", "delivers 10 events again"},
 		{"schedule delete k/1 other", "cancels 1 schedule,"},
 		{"schedule delete --prefix k/", "cancels 1 schedule,"},
-		{"apply --examples 3 " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
+		{"apply --examples 3 --accept " + limitEffects + " " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
 		{"scavenge", "Remove 7 hidden events"},
 	} {
 		o.want(exitDone, "", words(test.line+" --dry-run --yes")...)
