@@ -34,6 +34,7 @@ func TestAMadeUpStateOfTheFirstReleaseIsFound(t *testing.T) {
 			n := succeeds(server.StartIn(server.Config{
 				ID: "n1", Dir: "/data", Insecure: true, Listen: server.Addresses{Client: "n1:7400", Peer: "n1:7410"}, Bootstrap: []server.Member{{ID: "n1", Peer: "n1:7410"}},
 				CacheBytes: 8 << 20, DiskFree: func() (uint64, error) { return 100 << 30, nil }, Logger: slog.New(slog.DiscardHandler),
+				HoldVersion: command.VersionMin, // a fold that is not lenient would not use the snapshot
 			}, server.Surroundings{FS: disk, Peers: host, Clients: host, LogFile: 256 << 10}))(t)
 			return n, servertest.Dial(t, "n1:7400", client.Options{Dial: network.Host("client").Dial})
 		}

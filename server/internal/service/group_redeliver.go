@@ -117,9 +117,6 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 			return nil, firn.Errorf(firn.ErrNotFound, "the group %s selects no visible event with the id %v; nothing was redelivered. Check the id and the group's filter", r.group.Name, q.ID)
 		}
 	}
-	if r.evaluated && !r.hadDataField && namesDataField.MatchString(r.Where) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Use .amount or $event.data.amount instead of .data.amount", r.Where)
-	}
 	if err := r.checkSpelling(); err != nil {
 		return nil, err
 	}
@@ -128,6 +125,9 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 
 // checkSpelling refuses a condition with a misspelt name, which selects all events or none.
 func (r *redelivery) checkSpelling() error {
+	if r.evaluated && !r.hadDataField && namesDataField.MatchString(r.Where) {
+		return firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Use .amount or $event.data.amount instead of .data.amount", r.Where)
+	}
 	if r.spelling == nil {
 		return nil
 	}
