@@ -32,8 +32,11 @@ func history(n int) iter.Seq2[firn.Event, error] {
 
 func reportOn(t *testing.T, r *upcaster.Registry, events iter.Seq2[firn.Event, error]) (*upcaster.Report, error) {
 	report := &upcaster.Report{FailuresMax: 5, SamplesMax: 2}
-	for e := range events {
-		if err := report.Add(t.Context(), r, &e); err != nil {
+	for e, err := range events {
+		if err == nil {
+			err = report.Add(t.Context(), r, &e)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -91,7 +91,7 @@ func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 	}
 	for _, s := range c.Schemas {
 		isDeployed := slices.ContainsFunc(c.before.schemas, func(was Schema) bool { return was.Category == s.Category && was.Type == s.Type })
-		if onlyDeclares := string(s.text) == "true"; onlyDeclares || isDeployed {
+		if onlyDeclares := string(s.text) == "true" || string(s.text) == "{}"; onlyDeclares || isDeployed {
 			continue
 		}
 		filter := s.Filter()

@@ -33,7 +33,7 @@ func (f *Finding) CoveredBy() []string {
 	return []string{nameFor(string(Rows), f.Subject), nameFor(string(States), f.Subject)}
 }
 
-// NoteName returns the name of a note that begins with its subject, such as note:group/mail:no-event-type-Payed.
+// NoteName returns the name of a note that begins with its subject, such as note:group/mail:no-event-type-Paidd.
 func NoteName(note string) string {
 	const subjectWordsMax = 5
 	subject, text, _ := strings.Cut(note, ": ")
