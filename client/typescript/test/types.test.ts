@@ -87,7 +87,9 @@ test("events, deliveries and declarations", async () => {
     { type: "Bad", from: 1, to: 2, jq: "{}" },
   ];
   const personal = [{ type: "Named", subject: "person", replace: { "/name": "" } }];
-  const declare = () => firn.declareUpcaster("event", { category: "event", steps, personal });
+  const upcaster = { category: "event", steps, personal };
+  const accept = ["events:category/event"];
+  const declare = () => firn.declareUpcaster("event", upcaster, { accept });
   assertShape([await declare(), await declare()], {
     name: "string",
     version: "number",
@@ -339,7 +341,11 @@ test("rows", async () => {
   await firn.append("bill-1", [{ type: "A" }, { type: "A" }, { type: "A", data: { n: 1 } }]);
   await firn.truncate("bill-1", { before: 1 });
   const view = { category: "bill", key: "$event.data.n", columns: { n: "integer" } };
-  await firn.declareView("bills", view, { wait: true });
+  const accept = [
+    "rows:view/bills",
+    "note:view/bills:view-bills-lacks-truncated-or-expired-event-some-stream",
+  ];
+  await firn.declareView("bills", view, { wait: true, accept });
   const rows = await firn.sql("SELECT n, NULL FROM bills");
   const { columns, types, position, views, warnings, elapsedMs } = rows;
   assertShape([{ columns, types, position, elapsedMs }], {

@@ -50,7 +50,7 @@ func fillVersion5(t *testing.T, db *client.Client, program, round string) {
 	if err := os.WriteFile(file, fmt.Appendf(nil, deployed, round), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	servertest.Run(t, program, "", "apply", file, "--yes", "--addr", f.Connected()[0].Address, "--token", adminToken).Want(t, 0)
+	servertest.Run(t, program, "", "apply", file, "--accept", "states:category/transfer", "--addr", f.Connected()[0].Address, "--token", adminToken).Want(t, 0)
 	if round == "1" {
 		change := firn.UserChange{Roles: &[]string{"acme"}, Token: new(firn.TokenHash(tenantToken))}
 		f.must(f.Define(ctx, firn.UserDefinition, "tenant", change.Source(), firn.None))
