@@ -36,6 +36,7 @@ type Expression struct {
 	forSchemas []jq.Mention // if it is not nil, these are compared with schemas in place of those of Program
 	isField    bool         // it is a column, or a declared field of a state
 	isWritten  bool         // it is a path that a step fills, so no event needs to have it
+	onlyAdds   bool         // that step has only defaults, which an open schema need not list
 	undeclared []string     // then the fields of the state that are none of these
 	stored     *typeVersion // that it gets; nil: it gets upcast events
 	ruleType   string       // of a rule for one type

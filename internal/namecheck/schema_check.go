@@ -56,6 +56,7 @@ func (s *search) checkSchemas(m *jq.Mention) (isListed bool) {
 	case all.removed.isMissing():
 		s.addMissing(m, all.removed)
 	case !l.isMissing(), s.OnlyNew && !isNew, all.stored == storedWithoutSchema:
+	case s.onlyAdds && l.status == unlisted && spelling.Nearest(m.Path[len(m.Path)-max(l.stepsLeft, 1)], l.names) == "":
 	case all.stored == notStored && !s.mayBeConstant(m, l),
 		all.stored != notStored && l.status == refused && isNew,
 		all.stored == storedAndRenamed && l.status == unlisted:

@@ -27,7 +27,7 @@ func PathsOf(u *upcaster.Definition) (all []*Expression) {
 			read := len(all)
 			add(name, typeVersion{s.NewType, s.To}, []string{s.Type}, s.Writes)
 			for _, written := range all[read:] {
-				written.isWritten = true
+				written.isWritten, written.onlyAdds = true, len(s.Reads) == 0
 			}
 			continue
 		}

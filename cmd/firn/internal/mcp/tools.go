@@ -12,6 +12,7 @@ type tool struct {
 
 	prose         bool // the output is text, whose lines are no rows
 	stopsWhenFull bool // the command is ended early; only for one that prints no warning after its rows
+	judges        bool // its command also fails for what its output has found, and that is an answer
 
 	resume *resume // nil: to continue, the command runs again from its start
 
@@ -169,13 +170,13 @@ var tools = []*tool{
 		},
 	},
 	{
-		name: "check", words: []string{"apply", "-", "--dry-run", "--examples=3"}, narrow: "check fewer definitions at once",
+		name: "check", words: []string{"apply", "-", "--dry-run", "--examples=3"}, narrow: "check fewer definitions at once", judges: true,
 		about: "Try new or changed definitions on the stored events, and save nothing. The plan has example rows, failures, likely " +
 			"mistakes and the effects on what exists. See the pages guides/views, guides/folds and reference/apply.",
 		params: []param{
 			{name: "definition", place: asInput, required: true, about: "YAML of a view, fold, upcaster, schema or group, as in a file " +
 				"for firn apply. Put a line --- between several."},
-			{name: "all", kind: boolean, about: "Read every event. Without it, a plan for a large category says sampled, and can miss a failure."},
+			{name: "sample", kind: boolean, about: "Read only some streams of a large category. That is faster, but can miss a failure."},
 		},
 	},
 	{

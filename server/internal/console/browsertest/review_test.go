@@ -26,7 +26,7 @@ func testReview(b tab) {
 
 	b.activate("#save")
 	b.until(`!document.querySelector("#definition").checkValidity()`)
-	b.activate("#plan [name=accept]")
+	b.press("#plan [name=accept]", " ")
 	b.activate("#confirm")
 	b.sees("#managed", "changed since")
 	b.audit("managed")

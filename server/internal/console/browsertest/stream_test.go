@@ -57,7 +57,7 @@ func testAppend(b tab) {
 	b.activate("#confirm")
 	b.activate("#edit")
 	b.write("# mine\n")
-	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create -`)
+	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create - --accept states:fold/ticket-state`)
 	b.activate("#save")
 	b.sees("#newer", "Version 2")
 	b.audit("editor-conflict")
