@@ -90,8 +90,8 @@ for (const [generation, Client, Transport, options] of [
       for (let cursor; ; ) {
         const { content, isError } = await client.callTool({ name, arguments: { ...args, cursor } });
         assert.equal(content.length, 1);
-        assert.ok(!isError, content[0].text);
-        const [messages] = content[0].text.match(/^(firn: .*\n)+\n/) ?? [""];
+        assert.equal(Boolean(isError), name === "check", content[0].text); // the checked view has a mistake
+        const [messages] = content[0].text.match(/^((firn: |\{"error").*\n)+\n/) ?? [""];
         const part = content[0].text.slice(messages.length);
         assert.ok(Buffer.byteLength(part) <= 32 * 1024);
         whole += part;

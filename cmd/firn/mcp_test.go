@@ -155,6 +155,7 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 			{`{"definition":"group: mail\ncategory: order\ntypes: [Placed]\n---\nrole: r\nallow: [read]"}`, `"applied":false,"harmful":true`, true},
 			{`{"definition":"view: orders\nabsent: true\n---\nlimit: order\nmax_count: 1"}`, `"applied":false`, false},
 			{`{"definition":"group: more\nall: true\n---\ntest: t\ngiven: []"}`, "does not run the tests", false},
+			{`{"definition":"view: totals\ncategory: order\nfold: order\ncolumns: {total: decimal}","sample":true}`, "new, with 1 row", false},
 			{`{"definition":"view: a\ncolums: {}"}`, "standard input:2", true},
 		},
 	}

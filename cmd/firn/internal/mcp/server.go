@@ -93,8 +93,6 @@ func (s *Server) call(ctx context.Context, t *tool, given json.RawMessage) (text
 	}
 	rows, notice, err := output.answer()
 	switch {
-	case t.judges && failed && err == nil && rows != "":
-		messages, failed = "", false
 	case err != nil && failed:
 		return messages, true
 	case err != nil:

@@ -12,7 +12,6 @@ type tool struct {
 
 	prose         bool // the output is text, whose lines are no rows
 	stopsWhenFull bool // the command is ended early; only for one that prints no warning after its rows
-	judges        bool // its command also fails for what its output has found, and that is an answer
 
 	resume *resume // nil: to continue, the command runs again from its start
 
@@ -170,7 +169,7 @@ var tools = []*tool{
 		},
 	},
 	{
-		name: "check", words: []string{"apply", "-", "--dry-run", "--examples=3"}, narrow: "check fewer definitions at once", judges: true,
+		name: "check", words: []string{"apply", "-", "--dry-run", "--examples=3"}, narrow: "check fewer definitions at once",
 		about: "Try new or changed definitions on the stored events, and save nothing. The plan has example rows, failures, likely " +
 			"mistakes and the effects on what exists. See the pages guides/views, guides/folds and reference/apply.",
 		params: []param{

@@ -31,6 +31,6 @@ func testReview(b tab) {
 	b.sees("#managed", "changed since")
 	b.audit("managed")
 	wantBalance("113714")
-	shell(b.T, undo)
+	shell(b.T, undo+" --accept states:fold/wallet")
 	wantBalance("86340")
 }

@@ -50,7 +50,7 @@ class DefinitionsTest {
   }
 
   @Test
-  void aNewSourceStopsUntilItIsAccepted() {
+  void newSourceStopsUntilItIsAccepted() {
     String fold = "{fold: kept, category: kept, on: {Noted: .n += 1}, permanent: %s}";
     db.definitions().declareFold("kept", fold.formatted(true));
     InvalidException refusal =

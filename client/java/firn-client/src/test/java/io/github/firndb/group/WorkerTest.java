@@ -120,7 +120,8 @@ class WorkerTest {
         .declareUpcaster(
             name,
             "{upcaster: %s, category: %s, steps: [{type: Paid, from: 1, to: 2, jq: error}]}"
-                .formatted(name, name));
+                .formatted(name, name),
+            "events:category/" + name);
     groups.work(name, TWO.strict(), delivery -> {});
     assertThat(groups.waitFor(name)).isOne();
   }
