@@ -26,7 +26,7 @@ type Loading struct {
 	Erased   firn.Position // [Engine.ErasedAt] then
 	Open     bool
 	Partial  bool
-	Outdated bool  // Snapshot lacks a wanted mark, and is used because it stands for hidden events
+	Outdated bool  // Snapshot lacks a wanted mark, and is used because it covers hidden events
 	Sight    Sight // of the store when it was read
 
 	End StreamEnd // as of Position
@@ -44,7 +44,7 @@ func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, alia
 }
 
 // LoadMarked is like Load, for a fold that computes differently since some cluster version. It
-// uses a snapshot that lacks one of the marks only if that stands for hidden events.
+// uses a snapshot that lacks one of the marks only if that covers hidden events.
 func (e *Engine) LoadMarked(ctx context.Context, q firn.LoadQuery, now time.Time, marks command.SnapshotMarks, aliases ...firn.FoldVersion) (Loading, error) {
 	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases, Marks: marks})
 }

@@ -16,7 +16,7 @@ type Wanted struct {
 	Aliases []firn.FoldVersion // their snapshots count as well
 
 	// Marks say in which ways the fold or its upcasters compute differently since some cluster version. A
-	// snapshot that lacks one is used only if it stands for hidden events.
+	// snapshot that lacks one is used only if it covers hidden events.
 	//
 	// Both kinds have one version. A second version would push the snapshots of an earlier definition
 	// out of the list, and a rollback may need those.
