@@ -141,8 +141,7 @@ func (r *rewriter) query(q *gojq.Query) error {
 	if err := r.query(q.Left); err != nil {
 		return err
 	}
-	isGuard := isPipe && isBare(q.Right, gojq.TermTypeFunc) && guards[q.Right.Term.Func.Name] != nil
-	if isPipe && r.decimal && !isGuard { // a guard is a call that uses its input, as the barrier is
+	if isPipe && r.decimal && !isGuard(q.Right) { // a guard is a call that uses its input, as the barrier is
 		q.Left = pipe(q.Left, r.call(barrier))
 	}
 	for _, p := range q.Patterns {

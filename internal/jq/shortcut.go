@@ -143,7 +143,7 @@ func isBare(q *gojq.Query, typ gojq.TermType) bool {
 func (s *shortener) pipe(left, right *gojq.Query, a access) shortcut {
 	before := *s
 	first := s.query(left, a)
-	if len(s.fragments) > len(before.fragments) && s.edits == before.edits {
+	if len(s.fragments) > len(before.fragments) && s.edits == before.edits && !isGuard(right) {
 		return s.none() // it may give several values, as in .[] | select(…)
 	}
 	next := right

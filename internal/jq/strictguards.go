@@ -70,6 +70,10 @@ func guarded(q *gojq.Query, guard, name string) *gojq.Query {
 	return &gojq.Query{Term: term(pipe(q, callOf(guard, literal(name))))}
 }
 
+func isGuard(q *gojq.Query) bool {
+	return isBare(q, gojq.TermTypeFunc) && guards[q.Term.Func.Name] != nil
+}
+
 // withoutGuard returns the target of an update such as -= as it was written. A shortcut does not need
 // that guard: the operator fails for null too, and gojq then runs the guard for its message.
 func withoutGuard(q *gojq.Query) *gojq.Query {
