@@ -30,12 +30,19 @@ type SQLQuery struct {
 	Args  []any `wire:"max=SQLArgsMax"`
 	Named map[string]any
 
-	At     Point // a position or a moment; zero: now
-	Strict bool  // refuse to answer from a view with failed rows
+	At Point // a position or a moment; zero: now
+	_  bool
 
 	Consistency Consistency
 
 	FailOnWarning bool `wire:"optional"` // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
+
+	// AllowIncomplete answers from what a view has, with a warning, where the query would fail because
+	// an event is missing from it.
+	AllowIncomplete bool `wire:"since=2"`
+
+	// Timeout is how long the query may run. Zero means [SQLTimeMax]. The node's operator sets the most.
+	Timeout time.Duration `wire:"since=2"`
 }
 
 // Clone is like [Query.Clone].
@@ -91,6 +98,7 @@ type SQLWarningKind string
 
 // The kinds of warnings.
 const (
+	WarnIncomplete    SQLWarningKind = "incomplete"     // the query has AllowIncomplete, and would have failed without it
 	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
 	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
 	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key

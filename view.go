@@ -19,7 +19,7 @@ type Views interface {
 	// Errors: ErrInvalid for a fault in the statement, with its place; ErrNotFound for an
 	// unknown table; ErrForbidden; ErrTooLarge and ErrTimeout, which name the limit;
 	// ErrUnavailable, with the progress, while a view is first built; ErrBusy; ErrProgram if
-	// q.Strict is set and a view has failed rows, or q.FailOnWarning and there is a warning;
+	// an event that is missing from a view could change the answer, or with q.FailOnWarning for a warning;
 	// ErrBeforeStore.
 	SQL(ctx context.Context, q SQLQuery) (SQLResult, error)
 

@@ -112,6 +112,6 @@ func (firnViews) settle(context.Context, string) error { return nil }
 // query needs no q.after, because queries are linearizable.
 func (f firnViews) query(ctx context.Context, table string, q question) ([][]any, error) {
 	text := strings.ReplaceAll(strings.ReplaceAll(q.sql, "{t}", table), "$", "?")
-	result, err := f.store.SQL(ctx, firn.SQLQuery{SQL: text, Args: q.args, At: q.at, Strict: true})
+	result, err := f.store.SQL(ctx, firn.SQLQuery{SQL: text, Args: q.args, At: q.at})
 	return result.Rows, err
 }

@@ -175,7 +175,6 @@ func (v view) checkRow(ctx context.Context, n *node, key string, at firn.Point, 
 
 // checkQuery repeats a query that has run out of time, because a view may need longer to catch up.
 func (n *node) checkQuery(ctx context.Context, q firn.SQLQuery, want [][]any) error {
-	q.Strict = true
 	for began := time.Now(); ; time.Sleep(buildPoll) {
 		got, err := n.db.SQL(ctx, q)
 		isLate := errors.Is(err, firn.ErrTimeout) || errors.Is(err, firn.ErrUnavailable)

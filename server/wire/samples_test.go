@@ -436,7 +436,7 @@ func samples() []sample {
 		{"rewound", 39, &wire.Rewound{Rewound: firn.Rewound{From: 8577, To: 16, Redelivered: 1434}}},
 		{"wait-group", 40, &wire.WaitGroup{Group: "billing", Position: 8577}},
 		{"sql", 41, &wire.SQL{Query: firn.SQLQuery{
-			SQL: "SELECT ?, ?, ?", Args: []any{int64(-5), "open", 0.1}, At: firn.MomentPoint(someTime), Strict: true, Consistency: firn.Consistency{AtLeast: 8577},
+			SQL: "SELECT ?, ?, ?", Args: []any{int64(-5), "open", 0.1}, At: firn.MomentPoint(someTime), Consistency: firn.Consistency{AtLeast: 8577},
 		}}},
 		{"watch-sql", 41, &wire.WatchSQL{Query: firn.SQLQuery{SQL: "SELECT :a, :b", Named: map[string]any{"b": nil, "a": []byte{0, 255}}}, Credit: 4096}},
 		{"sql-rows", 41, &wire.SQLRows{Rows: [][]any{

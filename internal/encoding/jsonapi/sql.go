@@ -24,9 +24,9 @@ type SQLRequest struct {
 	At      json.RawMessage `json:"at,omitzero" openapi:"type: [integer, string]"`
 	WaitFor firn.Position   `json:"wait_for,omitzero"` // Run the query on this node once its views have reached this position
 	// Run the query on this node without contacting the leader. The result may be stale
-	Local         bool `json:"local,omitzero"`
-	Strict        bool `json:"strict,omitzero"`          // Fail the query if a view has failed rows
-	FailOnWarning bool `json:"fail_on_warning,omitzero"` // Fail the query if the result would have a warning
+	Local           bool `json:"local,omitzero"`
+	AllowIncomplete bool `json:"allow_incomplete,omitzero"` // Answer with a warning although an event is missing from a view
+	FailOnWarning   bool `json:"fail_on_warning,omitzero"`  // Fail the query if the result would have a warning
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.

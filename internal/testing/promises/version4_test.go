@@ -42,7 +42,7 @@ func listingVersion4(t *testing.T, db *client.Client) string {
 
 func rows(t *testing.T, db *client.Client, statement string) string {
 	t.Helper()
-	result, err := db.SQL(t.Context(), firn.SQLQuery{SQL: statement, Strict: true})
+	result, err := db.SQL(t.Context(), firn.SQLQuery{SQL: statement})
 	if err != nil {
 		t.Fatal(err)
 	}

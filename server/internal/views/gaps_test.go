@@ -23,7 +23,7 @@ func TestEventsWithoutAKey(t *testing.T) {
 	n.define("view: members\nkey: $event.data.member" + booksOut)
 	n.define("view: skipping\nkey: $event.data.member // empty" + booksOut)
 	complete := n.append("loan-1", `Lent {"member": "ann"}`, "Noted {}", "Other {}")
-	db, q := n.dial(), firn.SQLQuery{SQL: "SELECT out FROM members", Strict: true}
+	db, q := n.dial(), firn.SQLQuery{SQL: "SELECT out FROM members"}
 	next, stop := iter.Pull2(db.WatchSQL(t.Context(), q))
 	defer stop()
 	if got, err, _ := next(); err != nil || len(got.Warnings) > 0 {

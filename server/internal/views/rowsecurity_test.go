@@ -179,7 +179,7 @@ func compareTenant(random *rand.Rand, shared, alone sharedStore, feeds map[strin
 	for name, feed := range feeds {
 		for _, sql := range tenantQueries {
 			for _, at := range []firn.Point{{}, firn.PositionPoint(1 + firn.Position(random.Uint64N(uint64(shared.head()))))} {
-				q := firn.SQLQuery{SQL: strings.ReplaceAll(sql, "VIEW", name), At: at, Strict: random.IntN(8) == 0}
+				q := firn.SQLQuery{SQL: strings.ReplaceAll(sql, "VIEW", name), At: at, AllowIncomplete: random.IntN(8) != 0}
 				same(fmt.Sprint(q.SQL, " at ", at), func(db *client.Client) string {
 					result, err := db.SQL(ctx, q)
 					result.Elapsed = 0

@@ -76,10 +76,10 @@ func TestAFailingEventFailsItsRowAlone(t *testing.T) {
 	if got := n.ask(firn.SQLQuery{SQL: "SELECT _key FROM loans"}); rowsText(got.Rows) != `[["loan-1"]]` || got.Views[0].Failed != 1 {
 		t.Errorf("got %+v", got)
 	}
-	if got := n.ask(firn.SQLQuery{SQL: "SELECT count(*) FROM loans", At: firn.PositionPoint(before), Strict: true}); rowsText(got.Rows) != `[[2]]` {
+	if got := n.ask(firn.SQLQuery{SQL: "SELECT count(*) FROM loans", At: firn.PositionPoint(before)}); rowsText(got.Rows) != `[[2]]` {
 		t.Errorf("before the failure: %+v", got)
 	}
-	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT 1 FROM loans", Strict: true})
+	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT 1 FROM loans"})
 	wantError(t, err, firn.ErrProgram, "firn view failures loans")
 	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "loans"}))
 	if len(failures) != 1 || failures[0].Position != bad || failures[0].Key != "loan-2" || !strings.Contains(failures[0].Reason, `due is of type time, and the state has "soon"`) {

@@ -87,7 +87,7 @@ paths:
       parameters:
         - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
         - {name: args, in: query, schema: {type: string}, description: "The query's arguments as JSON, in the same form as in SQLRequest"}
-        - {name: strict, in: query, schema: {type: boolean}, description: Fail the query if a view has failed rows}
+        - {name: allow-incomplete, in: query, schema: {type: boolean}, description: Answer with a warning although an event is missing from a view}
         - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Fail the query if the result would have a warning}
         - $ref: parameters/local
         - $ref: parameters/wait-for

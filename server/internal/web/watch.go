@@ -18,7 +18,7 @@ const watchHeartbeat = 3 * time.Second
 
 // watchByParams is for EventSource, which can only GET.
 func (d *Door) watchByParams(a *answer, r *http.Request) error {
-	c := &rest.Call{Guard: d.guard, Request: r, Params: query.Of(r, d.guard.Now(), "sql", "args", "strict", "fail-on-warning", "local", "wait-for", "timeout")}
+	c := &rest.Call{Guard: d.guard, Request: r, Params: query.Of(r, d.guard.Now(), "sql", "args", "allow-incomplete", "fail-on-warning", "local", "wait-for", "timeout")}
 	q, err := c.SQLInParams()
 	if err != nil {
 		return err

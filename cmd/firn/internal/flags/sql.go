@@ -18,25 +18,25 @@ import (
 // SQL says how a statement is to be answered.
 type SQL struct {
 	Freshness
-	at     string
-	named  []string
-	strict bool
+	at    string
+	named []string
 
-	failOnWarning bool
+	allowIncomplete bool
+	failOnWarning   bool
 }
 
 // Add adds the flags to a command.
 func (o *SQL) Add(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.named, "arg", nil, "value for the named parameter :NAME, given as `NAME=VALUE`; may be repeated")
 	f.StringVar(&o.at, "at", "", "query the data as of this point in time (default: now)")
-	f.BoolVar(&o.strict, "strict", false, "fail if the query reads a view that has failed rows")
+	f.BoolVar(&o.allowIncomplete, "allow-incomplete", false, "answer with a warning although an event is missing from a view")
 	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail on any warning, except one about rounded measurements")
 	o.Freshness.Add(f)
 }
 
 // Query turns the flags, a statement and its arguments into a query.
 func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQuery, err error) {
-	q = firn.SQLQuery{SQL: statement, Strict: o.strict, FailOnWarning: o.failOnWarning, Consistency: o.Consistency(), Named: map[string]any{}}
+	q = firn.SQLQuery{SQL: statement, AllowIncomplete: o.allowIncomplete, FailOnWarning: o.failOnWarning, Consistency: o.Consistency(), Named: map[string]any{}}
 	if q.At, err = times.ParsePoint("--at", o.at, false, now); err != nil {
 		return q, err
 	}

@@ -42,8 +42,8 @@ func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if gaps.Failed > 0 && r.Strict {
-			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s lists the events", t.Name, gaps.Failed, t.Name)
+		if gaps.Failed > 0 && !r.AllowIncomplete {
+			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d); firn view failures %s lists the events", t.Name, gaps.Failed, t.Name)
 		}
 		r.warnings = append(r.warnings, gaps.Warnings(t.Name)...)
 		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless})

@@ -267,7 +267,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	if reader.run = nil; errors.Is(r.failure, errNeedsOtherPlan) || errors.Is(r.failure, errNotReady) {
 		return result, r.failure // an error of SQLite would cost the connection
 	}
-	if err != nil {
+	if err = cmp.Or(r.functions.Err(), err); err != nil {
 		return result, err
 	}
 	if err := r.checkTextOrder(reader); err != nil {

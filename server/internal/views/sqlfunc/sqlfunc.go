@@ -66,13 +66,19 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 	const flags = sqlite3.DETERMINISTIC | sqlite3.INNOCUOUS
 	const anyNumber = -1
 	createWith := func(flags sqlite3.FunctionFlag, name string, args int, f scalar) error {
-		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
+		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) {
+			s := current()
+			f(s, ctx, args)
+			s.report(ctx)
+		})
 	}
 	create := func(name string, args int, f scalar) error { return createWith(flags, name, args, f) }
 	createVariants := func(name string, args int, f computation) (err error) {
 		for arithmetic := range Quotients + 1 {
 			err = errors.Join(err, c.CreateFunction(arithmetic.Variant(name), args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) {
-				f(calculator{current(), arithmetic}, ctx, args)
+				s := current()
+				f(calculator{s, arithmetic}, ctx, args)
+				s.report(ctx)
 			}))
 		}
 		return err

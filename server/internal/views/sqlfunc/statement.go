@@ -20,6 +20,7 @@ type Statement struct {
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
+	failure   error             // see [Statement.Err]
 	firstLong *decimal.Fraction // see [Statement.FirstLong]
 
 	warned       []*cause
@@ -41,6 +42,23 @@ func (s *Statement) FirstLong() *decimal.Fraction { return s.firstLong }
 func (s *Statement) noteLong(x decimal.Fraction) {
 	if s.firstLong == nil {
 		s.firstLong = new(x)
+	}
+}
+
+// Err returns why a function has ended the statement, or nil. SQLite reports only a code.
+func (s *Statement) Err() error { return s.failure }
+
+// fail ends the statement once the running function returns, whatever result that has set.
+func (s *Statement) fail(format string, args ...any) {
+	if s.failure == nil {
+		s.failure = firn.Errorf(firn.ErrInvalid, format, args...)
+	}
+}
+
+// report passes a failure on to SQLite. It is called after each function.
+func (s *Statement) report(ctx sqlite3.Context) {
+	if s.failure != nil {
+		ctx.ResultError(s.failure)
 	}
 }
 

@@ -54,7 +54,7 @@ func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 	if err != nil {
 		return q, err
 	}
-	q = firn.SQLQuery{SQL: r.SQL, Strict: r.Strict, FailOnWarning: r.FailOnWarning, Consistency: firn.Consistency{Local: r.Local || r.WaitFor > 0, AtLeast: r.WaitFor}}
+	q = firn.SQLQuery{SQL: r.SQL, AllowIncomplete: r.AllowIncomplete, FailOnWarning: r.FailOnWarning, Consistency: firn.Consistency{Local: r.Local || r.WaitFor > 0, AtLeast: r.WaitFor}}
 	if q.At, err = sqlPoint(r.At, c.Guard.Now()); err != nil {
 		return q, err
 	}
@@ -64,7 +64,7 @@ func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 
 // SQLInParams returns the query of a GET.
 func (c *Call) SQLInParams() (q firn.SQLQuery, err error) {
-	q = firn.SQLQuery{SQL: c.required("sql"), Strict: c.Flag("strict"), FailOnWarning: c.Flag("fail-on-warning"), Consistency: c.Consistency()}
+	q = firn.SQLQuery{SQL: c.required("sql"), AllowIncomplete: c.Flag("allow-incomplete"), FailOnWarning: c.Flag("fail-on-warning"), Consistency: c.Consistency()}
 	args := bytes.TrimSpace([]byte(c.Text("args")))
 	if c.Err != nil {
 		return q, c.Err
