@@ -155,26 +155,23 @@ type ViewGaps struct {
 	// stream of the earliest one. The rows that lack them are not known, so Partial may not count them.
 	FirstTruncated string
 
-	Outdated bool // see [WarnOutdatedView]
+	Outdated bool // an earlier release has folded the rows, and they are not yet built again
 }
 
-// Warnings returns a warning for each kind of gap.
+// Warnings describes the gaps to somebody who is shown the view, or what it has, despite them.
 func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	warn := func(kind SQLWarningKind, format string, args ...any) {
 		all = append(all, SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
 	}
 	if g.Failed > 0 {
-		warn(WarnFailedRows, "the view %s leaves out %s; firn view failures %s says why", view, counted(g.Failed, "failed row"), view)
+		warn(WarnIncomplete, "the view %s leaves out %s; firn view failures %s says why", view, counted(g.Failed, "failed row"), view)
 	}
 	if g.Partial > 0 || g.FirstTruncated != "" {
 		warn(WarnPartialRows, "the view %s %s. If its rules do not need those events, define it with partial: accept", view, g.removedEvents())
 	}
 	if g.Keyless > 0 {
-		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
+		warn(WarnIncomplete, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
 			view, counted(g.Keyless, "event"), g.FirstKeyless)
-	}
-	if g.Outdated {
-		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)
 	}
 	return all
 }

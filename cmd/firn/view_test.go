@@ -50,7 +50,7 @@ func (b *builders) WatchSQL(context.Context, firn.SQLQuery) iter.Seq2[firn.SQLRe
 	return func(yield func(firn.SQLResult, error) bool) {
 		for n := range int64(2) {
 			answer := firn.SQLResult{Columns: []firn.Column{{Name: "n"}}, Rows: [][]any{{n}}, Position: 7, Views: []firn.ViewUsed{{Name: "v", Version: 2, Failed: 1}}}
-			answer.Warnings = []firn.SQLWarning{{Kind: firn.WarnFailedRows, Message: "firn view failures v"}}
+			answer.Warnings = []firn.SQLWarning{{Kind: firn.WarnIncomplete, Message: "firn view failures v"}}
 			if !yield(answer, nil) {
 				return
 			}

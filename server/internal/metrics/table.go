@@ -50,7 +50,7 @@ var (
 	viewRows    = gauge("firn_view_rows", "Rows in the view.", "view")
 	viewFailed  = gauge("firn_view_failed_rows", "Rows that are missing because a rule failed on an event.", "view")
 	viewPartial = gauge("firn_view_partial_rows", "Rows that were computed without the beginning of a stream.", "view")
-	viewRemoved = gauge("firn_view_lacks_events", "1 if a view with a `key` lacks truncated or expired events in rows that cannot be counted, else 0.", "view") // [lacks truncated or expired events](../reference/views.md#warning-counts)
+	viewRemoved = gauge("firn_view_lacks_events", "1 if a view with a `key` lacks truncated or expired events in rows that cannot be counted, else 0.", "view") // [lacks truncated or expired events](../reference/views.md#what-a-view-lacks)
 	viewKeyless = gauge("firn_view_keyless_events", "Events that match a rule but have no key, and so belong to no row.", "view")
 	viewBuild   = gauge("firn_view_build_positions_left", "Positions that the view's next version has yet to process.", "view")
 	viewBytes   = gauge("firn_view_bytes", "The view's size on this node's disk, or 0 if it is not known.", "view")    // [not known](../reference/views.md#disk-space)

@@ -262,7 +262,7 @@ func TestBinaryNoiseOfAnUpcasterFailsASum(t *testing.T) {
 	n.append("acct-1", "Third 0.1")
 	n.append("acct-2", "Third 0.5")
 	n.define("{view: v, category: acct, key: $event.stream, on: {Paid: .n += $event.data}, columns: {n: decimal}}")
-	n.want("SELECT _key, n FROM v", `[["acct-2",1.50]]`)
+	n.wantRest("SELECT _key, n FROM v", `[["acct-2",1.50]]`)
 }
 
 func TestTypesOfDecimals(t *testing.T) {

@@ -65,7 +65,7 @@ columns: {t: text, i: integer, r: real, d: decimal, e: decimal(4), b: boolean, w
 		n.append(fmt.Sprint("c-wrong", i), "A "+data)
 	}
 	for _, view := range []string{"merged", "computed"} {
-		n.want(`SELECT t, i, r, d, e, b, w, j, "x""#); --" FROM `+view+" ORDER BY _key",
+		n.wantRest(`SELECT t, i, r, d, e, b, w, j, "x""#); --" FROM `+view+" ORDER BY _key",
 			`[["é",9007199254740993,1.5,100.10,-0.5000,true,"2026-03-01T12:00:00.5Z",{"a":[1.0]},"y"],[null,3,null,null,null,null,null,"text",null]]`)
 		if failed := n.view(view).Failed; failed != uint64(len(wrong)) {
 			t.Errorf("%s has %d failed rows, not %d", view, failed, len(wrong))
@@ -107,7 +107,7 @@ func TestTimesInAZone(t *testing.T) {
 	source := func(typ string) string { return `{view: tasks, category: task, columns: {due: "` + typ + `"}}` }
 	for zone, want := range map[string]string{"Europe/Berlin": "10:00:00", "-03:30": "15:30:00"} {
 		n.define(source("time(" + zone + ", %d.%m.%Y %H:%M)"))
-		n.want("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
+		n.wantRest("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
 	}
 	for typ, want := range map[string]string{"time(Local)": "unknown time zone", "time(Berlin)": "unknown time zone", "time(UTC, %d)": "is not a valid time format"} {
 		_, err := definition.Parse([]byte(source(typ)), false)

@@ -59,7 +59,7 @@ func TestFailuresOfItems(t *testing.T) {
 			n := start(t)
 			n.define(fmt.Sprintf(`{view: v, category: a, each: '%s', key: '%s', on: {Set: .n += 1}, columns: {n: integer}}`, c.each, c.key))
 			n.append("a-1", "Set "+c.data)
-			n.want("SELECT * FROM v", `[]`)
+			n.wantRest("SELECT * FROM v", `[]`)
 			if all := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "v"})); len(all) != 1 || !strings.Contains(all[0].Reason, c.reason) {
 				t.Errorf("the failures are %+v", all)
 			}

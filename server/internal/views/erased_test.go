@@ -43,7 +43,7 @@ indexes: [name]
 	n.append("order-3", `Placed {"customer": 7, "mail": "secret-key", "name": "secret-ann"}`)
 	n.append("order-4", `Placed {"customer": 8, "mail": "bob@b", "name": "bob"}`)
 	n.append("order-5", `Placed {"customer": 9, "mail": "secret@c", "name": "secret-cy"}`)
-	n.want("SELECT _key FROM mails ORDER BY 1", `[["bob@b"],["secret@a"],["secret@c"]]`)
+	n.wantRest("SELECT _key FROM mails ORDER BY 1", `[["bob@b"],["secret@a"],["secret@c"]]`)
 	n.wantAt(placed, "SELECT name FROM orders", `[["secret-ann"]]`)
 	holdsSecret := func() bool {
 		files := n.viewFiles()

@@ -225,7 +225,7 @@ func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 	} {
 		n.append(fmt.Sprintf("c%d-1", i), "Paid 1")
 		n.define(fmt.Sprintf("{view: v%d, category: c%[1]d, on: {Paid: '.n = %s'}, columns: {n: %s}}", i, c.rule, c.column))
-		n.want(fmt.Sprintf("SELECT n FROM v%d -- %s in %s", i, c.rule, c.column), c.want)
+		n.wantRest(fmt.Sprintf("SELECT n FROM v%d -- %s in %s", i, c.rule, c.column), c.want)
 	}
 }
 
@@ -334,7 +334,7 @@ func TestARuleDoesNotContradictAColumnsZone(t *testing.T) {
 		n.append(fmt.Sprintf("c%d-1", i), fmt.Sprintf("Sent %q", c.due), fmt.Sprintf("Delivered %q", c.at))
 		for j, late := range []string{"$event.data > .due", "([$event.data, .due] | max) != .due"} {
 			n.define(fmt.Sprintf("{view: v%d%d, category: c%[1]d, on: {Sent: .due = $event.data, Delivered: '.late = (%[3]s)'}, columns: {due: '%s', late: boolean}}", i, j, late, c.column))
-			n.want(fmt.Sprintf("SELECT late FROM v%d%d -- %v", i, j, c), c.want)
+			n.wantRest(fmt.Sprintf("SELECT late FROM v%d%d -- %v", i, j, c), c.want)
 		}
 	}
 }

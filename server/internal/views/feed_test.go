@@ -52,7 +52,7 @@ func (m *mirror) catchUp() (starts string) {
 	for _, key := range slices.Sorted(maps.Keys(m.rows)) {
 		rows = append(rows, m.rows[key])
 	}
-	m.want("SELECT * FROM "+m.name+" ORDER BY _key", rowsText(rows))
+	m.wantRest("SELECT * FROM "+m.name+" ORDER BY _key", rowsText(rows))
 	starts, m.starts = fmt.Sprint(m.starts), nil
 	return starts
 }

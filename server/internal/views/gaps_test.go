@@ -23,7 +23,7 @@ func TestEventsWithoutAKey(t *testing.T) {
 	n.define("view: members\nkey: $event.data.member" + booksOut)
 	n.define("view: skipping\nkey: $event.data.member // empty" + booksOut)
 	complete := n.append("loan-1", `Lent {"member": "ann"}`, "Noted {}", "Other {}")
-	db, q := n.dial(), firn.SQLQuery{SQL: "SELECT out FROM members"}
+	db, q := n.dial(), firn.SQLQuery{SQL: "SELECT out FROM members", AllowIncomplete: true}
 	next, stop := iter.Pull2(db.WatchSQL(t.Context(), q))
 	defer stop()
 	if got, err, _ := next(); err != nil || len(got.Warnings) > 0 {
@@ -40,7 +40,7 @@ func TestEventsWithoutAKey(t *testing.T) {
 		}
 		break
 	}
-	q.FailOnWarning = true
+	q.AllowIncomplete = false
 	_, err := db.SQL(t.Context(), q)
 	wantError(t, err, firn.ErrProgram, "members", "loan-1/3 @6 Returned", "// empty")
 	q.At = firn.PositionPoint(complete)
@@ -58,7 +58,7 @@ func TestGapsOfALongPast(t *testing.T) {
 		n.change("loan-1", firn.Truncate{Before: firn.Revision(hidden)})
 		for _, at := range []uint64{1, 1022, 1023, 1024, 1025, 2047, 2048, 2049, 2200} {
 			visible := max(at, hidden) - hidden
-			got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM lent LIMIT 1", At: firn.PositionPoint(firn.Position(at))}).Views[0]
+			got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM lent LIMIT 1", At: firn.PositionPoint(firn.Position(at)), AllowIncomplete: true}).Views[0]
 			if got.Partial != (visible+1)/2 || got.Keyless != visible/2 {
 				t.Errorf("at %d, without the first %d events: %+v", at, hidden, got)
 			}

@@ -172,6 +172,14 @@ func (n *node) want(sql, rows string, args ...any) {
 	}
 }
 
+// wantRest is like want for a view that may be incomplete.
+func (n *node) wantRest(sql, rows string) {
+	n.t.Helper()
+	if got := rowsText(n.ask(firn.SQLQuery{SQL: sql, AllowIncomplete: true}).Rows); got != rows {
+		n.t.Errorf("%s\n got %s\nwant %s", sql, got, rows)
+	}
+}
+
 func (n *node) wantAt(at firn.Position, sql, rows string) {
 	n.t.Helper()
 	if got := rowsText(n.ask(firn.SQLQuery{SQL: sql, At: firn.PositionPoint(at)}).Rows); got != rows {

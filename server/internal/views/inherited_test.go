@@ -23,7 +23,7 @@ columns: {n: real}
 	want := func(name, more, rows string) {
 		t.Helper()
 		n.define("view: " + name + rules + more)
-		n.want("SELECT n FROM "+name, rows)
+		n.wantRest("SELECT n FROM "+name, rows)
 	}
 	n.append("call-1", "Ended 3750")
 	n.append("call-2", `Dialled "1"`, `Dialled "2"`)

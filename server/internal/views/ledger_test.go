@@ -159,7 +159,7 @@ func (x *ledgerLife) compareTwins() {
 		m.catchUp()
 		same := func(at firn.Point, sql string) {
 			answer := func(view string) string {
-				result := x.ask(firn.SQLQuery{SQL: fmt.Sprintf(sql, view), At: at})
+				result := x.ask(firn.SQLQuery{SQL: fmt.Sprintf(sql, view), At: at, AllowIncomplete: true})
 				return rowsText(result.Rows) + strings.ReplaceAll(fmt.Sprint(result.Warnings), "plain_", "")
 			}
 			if got, want := answer(m.name), answer("plain_"+m.name); got != want {
@@ -255,7 +255,7 @@ func TestARowFailsWithoutTheEventThatBeganItsSum(t *testing.T) {
 	n.append("a-2", slices.Repeat([]string{"Out 1"}, 199)...)
 	n.want("SELECT n FROM sums", "[[1]]")
 	n.change("a-1", firn.Delete{})
-	n.want("SELECT n FROM sums", "[]")
+	n.wantRest("SELECT n FROM sums", "[]")
 	if v := n.view("sums"); v.Failed != 1 {
 		t.Errorf("%+v", v)
 	}

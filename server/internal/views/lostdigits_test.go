@@ -83,7 +83,7 @@ func TestADecimalColumnRefusesAQuotientFromBeforeItsRule(t *testing.T) {
 			n.change("acct-2", firn.Truncate{Before: c.before})
 		}
 		for _, view := range []string{"upcast", "items", "memory"} {
-			n.want("SELECT _key FROM "+view+" ORDER BY 1", c.want)
+			n.wantRest("SELECT _key FROM "+view+" ORDER BY 1", c.want)
 		}
 	}
 	n.wantNoFaults()

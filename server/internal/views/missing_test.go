@@ -34,9 +34,9 @@ func TestARowFailsForWhatIsNotThere(t *testing.T) {
 	n.define("{view: means, category: till, on: {Split: .n = $event.data / 3}, columns: {n: real}}")
 	n.append("till-1", `Sold {"amount": 700}`, "Split 10")
 	n.append("till-2", `Sold {"cents": "100"}`, `Sold {"cents": "19"}`, "Split 9")
-	n.want("SELECT count(*) FROM sums", "[[0]]")
-	n.want("SELECT count(*) FROM keyed", "[[0]]")
-	n.want("SELECT _key FROM thirds", `[["till-2"]]`)
+	n.wantRest("SELECT count(*) FROM sums", "[[0]]")
+	n.wantRest("SELECT count(*) FROM keyed", "[[0]]")
+	n.wantRest("SELECT _key FROM thirds", `[["till-2"]]`)
 	n.want("SELECT round(n, 2) FROM means", "[[3.33],[3]]")
 }
 

@@ -52,7 +52,7 @@ func (n *node) appendToAccounts() {
 func (n *node) awaitKeys(view, want string) {
 	n.t.Helper()
 	testenv.Await(n.t, view+" with the rows "+want, func() bool {
-		return fmt.Sprint(n.ask(firn.SQLQuery{SQL: "SELECT _key FROM " + view + " ORDER BY 1"}).Rows) == want
+		return fmt.Sprint(n.ask(firn.SQLQuery{SQL: "SELECT _key FROM " + view + " ORDER BY 1", AllowIncomplete: true}).Rows) == want
 	})
 }
 
@@ -67,7 +67,7 @@ func TestNewDefinitionsAreDecimal(t *testing.T) {
 	n.wantBalance("acct-3", "0.3")
 	_, err := n.store.State(t.Context(), firn.StateQuery{Stream: "acct-2"})
 	wantError(t, err, firn.ErrProgram, `"10" + "25"`, "tonumber")
-	n.want("SELECT _key, balance = 0.3 FROM own JOIN named USING (_key, balance) WHERE _key < 'acct-3'", `[["acct-1",1]]`)
+	n.wantRest("SELECT _key, balance = 0.3 FROM own JOIN named USING (_key, balance) WHERE _key < 'acct-3'", `[["acct-1",1]]`)
 }
 
 func TestNumbersAfterAnUpgrade(t *testing.T) {
@@ -132,7 +132,7 @@ func TestAmountsThatALenientUpcasterJoins(t *testing.T) {
 	n.define("{view: added, category: inv, on: {Sent: .sum += ($event.data.total | tonumber)}, columns: {sum: integer}}")
 	n.define("{view: codes, category: inv, columns: {total: text, paid: decimal}}")
 	for range 2 {
-		n.want("SELECT count(*) FROM merged WHERE _key = 'inv-1'", "[[0]]")
+		n.wantRest("SELECT count(*) FROM merged WHERE _key = 'inv-1'", "[[0]]")
 		n.want("SELECT count(*) FROM added WHERE _key = 'inv-1'", "[[0]]")
 		n.want("SELECT total FROM codes", `[["1025"],["12"]]`)
 		n.change("inv-1", firn.Truncate{Before: 1}) // the row is folded again

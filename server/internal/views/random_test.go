@@ -379,7 +379,7 @@ func (x *randomLife) compare(everyPosition bool) {
 	check(err)
 	for at := head; at > 0 && (everyPosition || at == head) && !x.t.Failed(); at-- {
 		for name, v := range x.compared {
-			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at)})
+			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at), AllowIncomplete: true})
 			rows, gaps := plainFold(events, v, at)
 			if v.routing != "" {
 				gaps.FirstTruncated = x.firstTruncated(events, at)
@@ -390,6 +390,10 @@ func (x *randomLife) compare(everyPosition bool) {
 				x.t.Errorf("%s at %d of %d\n got %s, %+v, %v\nwant %s, %+v", name, at, head, rowsText(got.Rows), got.Views[0], got.Warnings, want, gaps)
 			}
 			if at == head || at%16 == 0 {
+				_, err := x.views.SQL(x.t.Context(), firn.SQLQuery{SQL: "SELECT count(*) FROM " + name, At: firn.PositionPoint(at)})
+				if errors.Is(err, firn.ErrProgram) != (gaps.Failed+gaps.Keyless > 0) {
+					x.t.Errorf("%s at %d has %+v, and counting gives %v", name, at, gaps, err)
+				}
 				x.compareSearch(name, at, rows)
 			}
 			if at < head {
@@ -407,7 +411,7 @@ func (x *randomLife) compareSearch(name string, at firn.Position, rows [][]any) 
 	x.t.Helper()
 	for _, n := range []string{"0", "1", "2", "7"} {
 		want := slices.DeleteFunc(slices.Clone(rows), func(row []any) bool { return !strings.Contains(fmt.Sprint(row[2]), "Größe"+n) })
-		got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " WHERE matches(last, ?) ORDER BY _key", Args: []any{"GROSSE" + n}, At: firn.PositionPoint(at)})
+		got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " WHERE matches(last, ?) ORDER BY _key", Args: []any{"GROSSE" + n}, At: firn.PositionPoint(at), AllowIncomplete: true})
 		if rowsText(got.Rows) != rowsText(want) {
 			x.t.Errorf("searching %s for %s at %d\n got %s\nwant %s", name, n, at, rowsText(got.Rows), rowsText(want))
 		}

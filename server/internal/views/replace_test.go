@@ -74,7 +74,7 @@ func TestListsThatFail(t *testing.T) {
 		key: '"\($event.stream[:4])/\($item.n)"', columns: {n: integer}}`)
 	n.append("a-1", `Set {"from": 0, "to": 1000, "whole": true}`, `Set {"from": 1, "to": 1001, "whole": true}`, `Set {"from": 1000, "to": 1001}`)
 	n.append("a-100", `Set {"from": 0, "to": 1, "whole": true}`)
-	n.want("SELECT count(*), max(n) FROM v", `[[1000,999]]`)
+	n.wantRest("SELECT count(*), max(n) FROM v", `[[1000,999]]`)
 	n.append("a-1", `Set {"from": 0, "to": 0, "whole": true}`)
 	n.want("SELECT (SELECT count(*) FROM v), count(*) FROM v_history", `[[0,1000]]`)
 	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "v"}))
@@ -94,7 +94,7 @@ func TestAListNeedsASeparatorAfterTheStream(t *testing.T) {
 	n.define(strings.Replace(linesView, `/\($index)`, `\($item.id)`, 1))
 	n.append("order-1", `Placed {"lines": [{"id": 10, "qty": 1}]}`)
 	n.append("order-11", `Placed {"lines": [{"id": 0, "qty": 1}]}`)
-	n.want("SELECT count(*) FROM lines", `[[0]]`)
+	n.wantRest("SELECT count(*) FROM lines", `[[0]]`)
 	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "lines"}))
 	if len(failures) != 2 || !strings.Contains(failures[0].Reason, "followed by a separator") {
 		t.Errorf("the failures are %+v", failures)
@@ -157,7 +157,7 @@ func TestErasureBringsBackNoListInSilence(t *testing.T) {
 
 			n.define(strings.Replace(linesView, "view: lines", "view: rebuilt", 1))
 			for _, name := range []string{"lines", "rebuilt"} {
-				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name})
+				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name, AllowIncomplete: true})
 				if rowsText(got.Rows) != c.rows || (len(got.Warnings) > 0) != c.warns {
 					t.Errorf("%s has %s, with the warnings %v", name, rowsText(got.Rows), got.Warnings)
 				}
@@ -183,7 +183,7 @@ personal: [{type: Amended, subject: customer, data: all}]`), firn.Any))
 	n.append("order-1", `Placed {"lines": [{"article": "A"}]}`, `Amended {"customer": 7, "lines": [{"article": "B"}]}`)
 	n.want("SELECT article FROM lines", `[["B"]]`)
 	check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
-	n.wantWarnings("SELECT article FROM lines", firn.WarnFailedRows)
+	n.refuses("SELECT article FROM lines", firn.ErrProgram, "incomplete")
 }
 
 func TestErasureBringsBackNoRememberedListInSilence(t *testing.T) {
@@ -217,7 +217,7 @@ func TestErasureBringsBackNoRememberedListInSilence(t *testing.T) {
 
 			n.define(strings.Replace(view, "view: lines", "view: rebuilt", 1))
 			for _, name := range []string{"lines", "rebuilt"} {
-				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name})
+				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name, AllowIncomplete: true})
 				if rowsText(got.Rows) != c.rows || (len(got.Warnings) > 0) != c.warns {
 					t.Errorf("%s has %s, with the warnings %v", name, rowsText(got.Rows), got.Warnings)
 				}

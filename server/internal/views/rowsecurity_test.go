@@ -107,6 +107,7 @@ var tenantQueries = []string{
 	"SELECT * FROM VIEW_history ORDER BY _key, _from",
 	"SELECT _key, _from FROM VIEW_history WHERE _key <= 'b-acme.' ORDER BY _key DESC, _from DESC LIMIT 50",
 	"SELECT count(*) FROM VIEW_history WHERE _key IN ('a-acme.', 'a-acme2-1', 'acme2-ann') OR _from > 30",
+	"SELECT _key FROM VIEW WHERE total >= 1 ORDER BY total DESC, _key LIMIT 4",
 	"SELECT nothing_here FROM VIEW",
 }
 
@@ -179,7 +180,7 @@ func compareTenant(random *rand.Rand, shared, alone sharedStore, feeds map[strin
 	for name, feed := range feeds {
 		for _, sql := range tenantQueries {
 			for _, at := range []firn.Point{{}, firn.PositionPoint(1 + firn.Position(random.Uint64N(uint64(shared.head()))))} {
-				q := firn.SQLQuery{SQL: strings.ReplaceAll(sql, "VIEW", name), At: at, AllowIncomplete: random.IntN(8) != 0}
+				q := firn.SQLQuery{SQL: strings.ReplaceAll(sql, "VIEW", name), At: at, AllowIncomplete: random.IntN(3) != 0}
 				same(fmt.Sprint(q.SQL, " at ", at), func(db *client.Client) string {
 					result, err := db.SQL(ctx, q)
 					result.Elapsed = 0
@@ -307,7 +308,7 @@ func TestOtherTenantsWakeNobody(t *testing.T) {
 	wantAnswer("[[0]] [] <nil>")
 	for i := range 50 { // so that the feed waits for some of them
 		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
-		s.want("SELECT count(*) FROM streams", `[[0]]`)
+		s.wantRest("SELECT count(*) FROM streams", `[[0]]`)
 	}
 	s.append("a-acme-1", `Added {"n": 1}`)
 	wantAnswer("[[1]] [] <nil>")
@@ -324,7 +325,7 @@ func TestStatusCountsNoFailures(t *testing.T) {
 	for i := range warnings {
 		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
 		s.awaitBuilds()
-		s.want("SELECT count(*) FROM streams", `[[0]]`) // a query waits for the event
+		s.wantRest("SELECT count(*) FROM streams", `[[0]]`) // a query waits for the event
 		warnings[i] = must(s.tenant.Status(t.Context(), s.config.Listen.Client)).Warnings
 	}
 	if !slices.Equal(warnings[0], warnings[1]) {

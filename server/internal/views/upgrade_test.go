@@ -166,7 +166,7 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 	n := start(t)
 	want := func(rows string, kinds ...firn.SQLWarningKind) {
 		t.Helper()
-		got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM members"})
+		got := n.ask(firn.SQLQuery{SQL: "SELECT out FROM members WHERE _key = 'ann'"})
 		isKind := func(w firn.SQLWarning, kind firn.SQLWarningKind) bool { return w.Kind == kind }
 		if rowsText(got.Rows) != rows || !slices.EqualFunc(got.Warnings, kinds, isKind) {
 			t.Errorf("got %v and %v, want %s and %v", got.Rows, got.Warnings, rows, kinds)
@@ -180,43 +180,21 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 
 	n.free.Store(roomToServe)
 	n.open()
-	want("[[1]]", firn.WarnPartialRows, firn.WarnKeylessEvents, firn.WarnOutdatedView)
+	want("[[1]]", firn.WarnPartialRows)
+	if v := n.view("members"); !v.Outdated || v.Keyless != 1 {
+		t.Errorf("the view is listed as %+v", v)
+	}
 	n.restartWith(n.viewFiles())
 	n.append("loan-2", lent)
 	n.append("loan-3", lent)
-	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2],[3]]")
+	n.want("SELECT out FROM members_history WHERE _key = 'ann' ORDER BY _from", "[[1],[2],[3]]")
 	n.change("loan-3", firn.Delete{})
-	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2]]")
-	want("[[2]]", firn.WarnPartialRows, firn.WarnKeylessEvents, firn.WarnOutdatedView)
+	n.want("SELECT out FROM members_history WHERE _key = 'ann' ORDER BY _from", "[[1],[2]]")
+	want("[[2]]", firn.WarnPartialRows)
 
 	n.free.Store(1 << 40)
 	n.awaitBuilds()
-	want("[[2]]", firn.WarnPartialRows, firn.WarnKeylessEvents)
-}
-
-func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.append("loan-1", "Lent {}")
-	n.define("view: loans" + booksOut)
-	n.closeWithOldBuild("")
-	n.free.Store(roomToServe)
-	n.open()
-	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
-
-	want := func(door string, got []firn.SQLWarning) {
-		if len(got) != 1 || got[0].Kind != firn.WarnOutdatedView {
-			t.Errorf("%s warns of %v", door, got)
-		}
-	}
-	db := n.dial()
-	want("a query", n.ask(firn.SQLQuery{SQL: "SELECT out FROM loans"}).Warnings)
-	want("the list", must(db.Views(t.Context(), firn.Consistency{}))[0].Gaps().Warnings("loans"))
-	for page, err := range db.FollowView(t.Context(), "loans", "") {
-		check(err)
-		want("the feed", page.Gaps().Warnings("loans"))
-		break
-	}
+	want("[[2]]", firn.WarnPartialRows)
 }
 
 // After a crash the engine has the old cluster version, until it has applied the log again.

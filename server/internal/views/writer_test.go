@@ -73,7 +73,7 @@ func TestAFailingEventFailsItsRowAlone(t *testing.T) {
 	bad := n.append("loan-2", `Renewed {"due": "soon"}`)
 	n.append("loan-2", `Renewed {"due": "2026-05-01"}`)
 
-	if got := n.ask(firn.SQLQuery{SQL: "SELECT _key FROM loans"}); rowsText(got.Rows) != `[["loan-1"]]` || got.Views[0].Failed != 1 {
+	if got := n.ask(firn.SQLQuery{SQL: "SELECT _key FROM loans", AllowIncomplete: true}); rowsText(got.Rows) != `[["loan-1"]]` || got.Views[0].Failed != 1 {
 		t.Errorf("got %+v", got)
 	}
 	if got := n.ask(firn.SQLQuery{SQL: "SELECT count(*) FROM loans", At: firn.PositionPoint(before)}); rowsText(got.Rows) != `[[2]]` {
@@ -203,7 +203,7 @@ func TestPurgeLeavesNoText(t *testing.T) {
 	n.append("loan-gone", lent(secrets[0]), fmt.Sprintf(`Renewed {"due": %q}`, secrets[1])) // a failure's reason
 	n.append("loan-old", lent(secrets[2]))
 	n.append("loan-long", lent(secrets[3]))
-	n.want("SELECT count(*) FROM members", "[[203]]")
+	n.wantRest("SELECT count(*) FROM members", "[[203]]")
 	for _, secret := range secrets { // the other view may still be building
 		testenv.Await(t, "the search to find what is there", func() bool { return n.filesWith(secret) != nil })
 	}

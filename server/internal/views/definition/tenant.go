@@ -11,10 +11,10 @@ import (
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
-const (
-	tenantColumn      = "_tenant"
-	tenantPlaceholder = "{tenant}"
-)
+// TenantColumn has the tenant of a row, in a view with a [TenantPattern].
+const TenantColumn = "_tenant"
+
+const tenantPlaceholder = "{tenant}"
 
 // TenantPattern finds the tenant in the name of a stream: after a prefix that the view follows, and up
 // to a separator. The key of each row begins with its tenant and that separator. So the streams and
@@ -37,7 +37,7 @@ func (d *Definition) tenantExample() string {
 
 func (d *Definition) parseTenant(r *strictyaml.Reader, n *strictyaml.Node) {
 	d.Tenants = &TenantPattern{Heads: d.Follows}
-	d.Columns = append(d.Columns, Column{Name: tenantColumn, Type: firn.TextColumn})
+	d.Columns = append(d.Columns, Column{Name: TenantColumn, Type: firn.TextColumn})
 	faults := r.Count()
 	var heads []string
 	for _, pattern := range texts(r, n, "tenant") {

@@ -55,7 +55,7 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 	}
 	bytes := 0
 	for i := range values {
-		if p.Columns[i].Name == tenantColumn {
+		if p.Columns[i].Name == TenantColumn {
 			values[i], _ = p.Tenants.of(t.Stream)
 			continue
 		}

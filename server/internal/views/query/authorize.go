@@ -52,7 +52,7 @@ func (r *run) authorizeRead(table, column, within string) error {
 			}
 			return nil
 		}
-		if t.permitted != nil && table == t.RowsTable && within != "" { // a view for another caller; it was to be replaced
+		if t.source() != schema.AllRows && table == t.RowsTable && within != "" { // a view for another caller; it was to be replaced
 			return errMayNotRead(t.Name)
 		}
 		if strings.HasPrefix(table, t.TablesPrefix) { // only its SQL views and virtual tables can name these

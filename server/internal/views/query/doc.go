@@ -16,7 +16,7 @@
 //	events.go                  the table events
 //	pastplan.go                how SQL reads earlier versions of rows, with pastcursor.go
 //	searchtable.go             how SQL reads the index of words
-//	gaps.go                    how answers say what a view lacks
+//	incomplete.go              which queries fail for what a view lacks; gaps.go counts that
 //	watch.go, watchgroup.go    one watch, and the run that equal ones share
 //	feed.go                    all rows, then the changed and removed ones
 //	machine.go                 how a query is stopped in the middle of a step

@@ -42,10 +42,11 @@ func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if gaps.Failed > 0 && !r.AllowIncomplete {
-			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d); firn view failures %s lists the events", t.Name, gaps.Failed, t.Name)
+		for _, w := range gaps.Warnings(t.Name) {
+			if w.Kind != firn.WarnIncomplete || r.AllowIncomplete { // else the answer is right, or the query has failed
+				r.warnings = append(r.warnings, w)
+			}
 		}
-		r.warnings = append(r.warnings, gaps.Warnings(t.Name)...)
 		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless})
 	}
 	return all, nil

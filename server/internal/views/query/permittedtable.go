@@ -1,20 +1,17 @@
 package query
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views/definition"
-	"github.com/firndb/firn/server/internal/views/sqlfunc"
+	"github.com/firndb/firn/server/internal/views/schema"
 )
 
-// A build's #permitted is a virtual table with those of #rows that the caller may read. It has these
-// columns, and then the view's.
+// A build's #permitted is a virtual table with those of #rows that the caller may read. It fails where
+// a row is missing; see incomplete.go. It has these columns, and then the view's.
 const (
 	permittedKey = iota
 	permittedSince
@@ -22,131 +19,35 @@ const (
 	permittedValues
 )
 
-// The text of a plan is permittedPlanPrefix, and three fields that end with ':':
-//
-//	the used columns, as SQLite's bits in hexadecimal
-//	how the key is compared with each of the first arguments
-//	the number of the index whose columns equal the other arguments, or nothing
-//
-// An index ends with the key, so the rows of one tenant with equal values are together in it. Those
-// with a range of values are among all other tenants' rows, so for a range the caller's are scanned.
-const permittedPlanPrefix = "rows:"
-
 type permittedVTab struct{ buildTable }
 
-func (t permittedVTab) BestIndex(index *sqlite3.IndexInfo) error {
-	rows, comparisons, used := 1e6, "", 0
-	use := func(constraint int) {
-		used++
-		index.ConstraintUsage[constraint].ArgvIndex = used
-	}
-	for i, c := range index.Constraint {
-		how := exactComparisons[c.Op]
-		if _, err := index.RHSValue(i); c.Usable && how == equal && err != nil {
-			index.IdxNum |= joined
-		}
-		if c.Usable && how != 0 && c.Column == permittedKey && strings.EqualFold(index.Collation(i), "BINARY") {
-			rows, comparisons = rows/10, comparisons+string(how)
-			use(i)
-		}
-	}
-	chosen := ""
-	if strings.Contains(comparisons, string(equal)) {
-		rows = 1
-	} else if number, constraints := t.view().equalIndex(index); constraints != nil {
-		rows, chosen = 10, strconv.Itoa(number)
-		for _, i := range constraints {
-			use(i)
-		}
-	}
-	if by := index.OrderBy; len(by) > 0 && by[0].Column == permittedKey {
-		if index.OrderByConsumed = true; by[0].Desc {
-			index.IdxNum |= keysBackwards
-		}
-	}
-	index.IdxStr = fmt.Sprintf("%s%x:%s:%s:", permittedPlanPrefix, index.ColumnsUsed, comparisons, chosen)
-	index.EstimatedRows, index.EstimatedCost = int64(rows)+1, rows+10
-	return nil
-}
-
-// equalIndex returns the longest index whose columns must all equal something, and those constraints.
-func (t *table) equalIndex(info *sqlite3.IndexInfo) (number int, constraints []int) {
-	for n, index := range t.Indexes {
-		var found []int
-		for _, stored := range index {
-			if i := t.equalityOn(info, stored); i >= 0 && !slices.Contains(found, i) {
-				found = append(found, i)
-			}
-		}
-		if len(found) == len(index) && len(found) > len(constraints) {
-			number, constraints = n, found
-		}
-	}
-	return number, constraints
-}
-
-// equalityOn returns the constraint that compares one of the view's columns as its index does, or -1.
-func (t *table) equalityOn(info *sqlite3.IndexInfo, stored string) int {
-	for i, c := range info.Constraint {
-		column := c.Column - permittedValues
-		if !c.Usable || c.Op != sqlite3.INDEX_CONSTRAINT_EQ || column < 0 || definition.StoredName(column) != stored {
-			continue
-		}
-		collation := "BINARY"
-		if t.Columns[column].Type == firn.TimeColumn {
-			collation = sqlfunc.Instant
-		}
-		if strings.EqualFold(info.Collation(i), collation) {
-			return i
-		}
-	}
-	return -1
-}
-
-// permittedPlan is the text of a plan, parsed.
-type permittedPlan struct {
-	text        string
-	comparisons string
-	index       []definition.Column // nil: it uses none
-
-	scanSQL, indexSQL string
-}
-
-func (t *table) parsePermittedPlan(text string, backwards bool) permittedPlan {
-	fields := strings.Split(strings.TrimPrefix(text, permittedPlanPrefix), ":")
-	used, _ := strconv.ParseUint(fields[0], 16, 64)
-	selects := "SELECT key, since, partial"
-	for i := range t.Columns {
-		if used>>min(permittedValues+i, 63)&1 == 1 {
-			selects += ", " + definition.StoredName(i)
-		} else {
-			selects += ", NULL"
-		}
-	}
-	where, order := " WHERE key >= ?1 AND key < ?2", " ORDER BY key"
-	if backwards {
-		order += " DESC"
-	}
-	parsed := permittedPlan{text: text, comparisons: fields[1], scanSQL: selects + " FROM #rows" + where + order}
-	if number, err := strconv.Atoi(fields[2]); err == nil {
-		for _, stored := range t.Indexes[number] {
-			where += " AND " + stored + " = ?"
-			for i, c := range t.Columns {
-				if definition.StoredName(i) == stored {
-					parsed.index = append(parsed.index, c)
-				}
-			}
-		}
-		parsed.indexSQL = selects + " FROM #rows INDEXED BY #index" + fields[2] + where + order
-	}
-	return parsed
-}
-
+// permittedCursor selects rows by their keys, and by conditions on an index that all tenants share.
+// It gives them in the order of one of these, and has two ways to do so. It can walk in that order, and skip
+// what the other does not select. Or it can read what the other selects, and sort that. It begins to
+// walk, and sorts once it has skipped more rows than sorting would cost.
+//
+// Both ways give the same sequence. So what a statement does with a tenant's rows, and which errors it
+// meets, does not depend on the rows of others.
 type permittedCursor struct {
 	rangeCursor
 	plan         permittedPlan
+	keys         keyRanges
+	values       []any // of the plan's conditions
 	scansForJoin bool
+
+	walks                   bool
+	given, skipped, skipMax int64
+
+	failed *firn.ViewFailure // the next row that is missing, or nil
 }
+
+const (
+	sortedRowsFree = 32
+	sortedRowCost  = 2 // in skipped rows
+
+	// sortedRangesMax leaves room for other parameters. A caller with more ranges of keys only walks.
+	sortedRangesMax = firn.SQLArgsMax/2 - 50
+)
 
 func (t permittedVTab) Open() (sqlite3.VTabCursor, error) {
 	rows, err := t.newRangeCursor()
@@ -158,46 +59,141 @@ func (t permittedVTab) Open() (sqlite3.VTabCursor, error) {
 
 // Filter may leave too many of the caller's rows; SQLite checks its conditions again.
 func (c *permittedCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
-	backwards := flags&keysBackwards != 0
-	if plan != c.plan.text || backwards != c.backwards {
+	if backwards := flags&keysBackwards != 0; plan != c.plan.text || backwards != c.plan.backwards {
 		c.plan = c.table.parsePermittedPlan(plan, backwards)
 	}
-	if slices.ContainsFunc(args, func(arg sqlite3.Value) bool { return arg.Type() == sqlite3.NULL }) {
-		return c.start(c.plan.scanSQL, nil, backwards)
+	p, keyArgs := &c.plan, args[:len(c.plan.comparisons)]
+	c.walks, c.given, c.skipped, c.failed = false, 0, 0, nil
+	wanted := c.table.keysWanted(p.comparisons, keyArgs)
+	if c.keys = c.table.permitted.ranges().within(wanted); len(c.keys) == 0 {
+		return c.start(p.scanSQL, nil, false)
 	}
-	wanted := allKeys
-	for i, how := range []byte(c.plan.comparisons) {
-		if args[i].Type() == sqlite3.TEXT {
-			wanted.narrow(how, args[i].Text())
-		}
+	if err := c.findFailure(keyArgs); err != nil {
+		return err
 	}
-	sql, values := c.plan.indexSQL, args[len(c.plan.comparisons):]
-	if !c.fitIndex(values) {
-		sql, values = c.plan.scanSQL, nil
-	}
-	c.scansForJoin = values == nil && flags&joined != 0 && !strings.Contains(c.plan.comparisons, string(equal))
-	if c.scansForJoin {
-		if err := c.checkJoinCost(wanted); err != nil {
+	fits := c.takeValues(args[len(keyArgs):])
+	isLookup := strings.Contains(p.comparisons, string(equal)) || fits && p.indexSQL != "" && p.walkSQL == ""
+	if c.scansForJoin = flags&joined != 0 && !isLookup; c.scansForJoin {
+		if err := c.checkJoinCost(wanted == allKeys && (!fits || p.equalities == 0)); err != nil {
 			c.run.fail(err)
 			return err
 		}
 	}
-	if err := c.start(sql, c.table.permitted.keys.within(wanted), backwards); err != nil {
+	if err := c.begin(fits); err != nil {
 		return err
 	}
-	for i, value := range values {
-		if err := c.stmt.BindValue(3+i, value); err != nil {
-			return err
-		}
-	}
-	return c.step()
+	return c.Next()
 }
 
-// checkJoinCost counts a scan for a join. A range of keys may have few of the caller's rows or all, so
-// for ranges it compares the rows that were read with all rows, each time that they have doubled.
-func (c *permittedCursor) checkJoinCost(wanted keyRange) error {
+// keysWanted returns a range with all keys that meet some comparisons.
+func (t *table) keysWanted(comparisons string, args []sqlite3.Value) keyRange {
+	wanted := allKeys
+	for i, how := range []byte(comparisons) {
+		switch {
+		case args[i].Type() == sqlite3.NULL:
+			return keyRange{}
+		case args[i].Type() != sqlite3.TEXT, how == differs, how == like, how == glob:
+		case how == ofTenant:
+			keys := prefixRange(args[i].Text() + t.Tenants.End)
+			wanted = keyRange{max(wanted.from, keys.from), min(wanted.to, keys.to)}
+		default:
+			wanted.narrow(how, args[i].Text())
+		}
+	}
+	return wanted
+}
+
+// takeValues reports whether the index finds all rows that meet the conditions with these values. SQLite
+// may convert a column to compare it with a value of another kind, so that 7 equals '007'.
+func (c *permittedCursor) takeValues(args []sqlite3.Value) (fit bool) {
+	c.values = c.values[:0]
+	for i, arg := range args {
+		typ := c.table.typeOf(c.plan.compared[i])
+		isNumber := typ == firn.IntegerColumn || typ == firn.RealColumn || typ == firn.BooleanColumn
+		switch kind := arg.Type(); {
+		case kind == sqlite3.NULL:
+			c.values = append(c.values, nil)
+		case kind == sqlite3.TEXT && !isNumber:
+			c.values = append(c.values, arg.Text())
+		case kind == sqlite3.INTEGER && isNumber:
+			c.values = append(c.values, arg.Int64())
+		case kind == sqlite3.FLOAT && isNumber:
+			c.values = append(c.values, arg.Float())
+		default:
+			c.values = make([]any, len(args))
+			return false
+		}
+	}
+	return true
+}
+
+// begin puts the cursor before its first row.
+func (c *permittedCursor) begin(valuesFit bool) error {
+	switch p := &c.plan; {
+	case p.order != "" && !valuesFit:
+		return c.sort("1")
+	case p.order == "" && (!valuesFit || p.indexSQL == ""):
+		return c.start(p.scanSQL, c.keys, p.backwards)
+	case p.walkSQL == "":
+		return c.sort(p.where)
+	}
+	if cheaper, err := c.isSortingCheaper(); err != nil {
+		return err
+	} else if cheaper {
+		return c.sort(c.plan.where)
+	}
+	ranges := c.keys
+	if c.walks = true; c.plan.order != "" {
+		ranges = keyRanges{{c.keys[0].from, c.keys[len(c.keys)-1].to}}
+	}
+	return c.startWith(c.plan.walkSQL, ranges, c.values)
+}
+
+func (c *permittedCursor) startWith(sql string, ranges keyRanges, values []any) error {
+	err := c.start(sql, ranges, c.plan.backwards)
+	for i := 0; i < len(values) && err == nil; i++ {
+		err = schema.Bind(c.stmt, 3+i, values[i])
+	}
+	return err
+}
+
+// isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for.
+func (c *permittedCursor) isSortingCheaper() (_ bool, err error) {
+	most := max(sortedRowsFree, c.skipped/sortedRowCost)
+	rows := most
+	c.skipMax = 4 * most * sortedRowCost
+	switch {
+	case c.plan.order == "":
+		count := func(stmt *sqlite3.Stmt) { rows = stmt.ColumnInt64(0) }
+		err = c.reader.Each(c.table.Statement(c.plan.countSQL), count, append([]any{most, nil}, c.values...)...)
+	case len(c.keys) <= sortedRangesMax:
+		rows, err = c.table.count(c.reader.DB, rowsInRange, c.keys, most)
+	}
+	return rows < most, err
+}
+
+// sort puts the cursor after the rows that it has given.
+func (c *permittedCursor) sort(where string) (err error) {
+	if c.walks = false; c.plan.order == "" {
+		err = c.startWith(c.plan.indexSQL, c.keys, c.values)
+	} else {
+		values := slices.Clone(c.values)
+		for _, r := range c.keys {
+			values = append(values, r.from, r.to)
+		}
+		err = c.startWith(c.plan.sortSQL(where, len(c.keys)), keyRanges{allKeys}, values)
+	}
+	for i := int64(0); i < c.given && err == nil; i++ {
+		err = c.step()
+	}
+	return err
+}
+
+// checkJoinCost counts a scan for a join. Other reads may have few of the caller's rows or all, so
+// for them it compares the rows that were read with all rows, each time that they have doubled.
+func (c *permittedCursor) checkJoinCost(scansAll bool) error {
 	t := c.table
-	if wanted == allKeys {
+	if scansAll {
 		return c.run.countScan(t)
 	}
 	if t.joinedRows < max(walkStepsFree, 2*t.checkedAtRow) || slices.Contains(c.run.copied, t.ID) {
@@ -211,23 +207,37 @@ func (c *permittedCursor) checkJoinCost(wanted keyRange) error {
 	return c.run.needCopy(t)
 }
 
-// fitIndex reports whether the index finds all rows that equal some values. SQLite may convert a
-// column to compare it with a value of another kind, so that 7 equals '007'.
-func (c *permittedCursor) fitIndex(values []sqlite3.Value) bool {
-	for i, column := range c.plan.index {
-		isText := column.Type == firn.TextColumn || column.Type == firn.TimeColumn || column.Type == firn.JSONColumn || column.Type == firn.DecimalColumn
-		if typ := values[i].Type(); typ == sqlite3.BLOB || isText != (typ == sqlite3.TEXT) {
-			return false
+func (c *permittedCursor) Next() error {
+	for {
+		if c.scansForJoin {
+			c.table.joinedRows++
+		}
+		if err := c.step(); err != nil {
+			return err
+		}
+		if c.EOF() || !c.walks || c.isWanted() {
+			c.given++
+			return c.checkFailure()
+		}
+		if c.skipped++; c.skipped < c.skipMax {
+			continue
+		}
+		cheaper, err := c.isSortingCheaper()
+		if cheaper && err == nil {
+			err = c.sort(c.plan.where)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return c.plan.index != nil
 }
 
-func (c *permittedCursor) Next() error {
-	if c.scansForJoin {
-		c.table.joinedRows++
+// isWanted judges a row of a walk. One through an index has the keys between the caller's ranges too.
+func (c *permittedCursor) isWanted() bool {
+	if c.stmt.ColumnType(permittedKey) == sqlite3.NULL {
+		return false
 	}
-	return c.step()
+	return len(c.keys) == 1 || c.keys.has(c.stmt.ColumnText(permittedKey))
 }
 
 func (c *permittedCursor) Column(ctx sqlite3.Context, n int) error {

@@ -67,5 +67,5 @@ func (r *run) countMatch() error {
 // searches reports whether a run may use the search index of a view.
 func (r *run) searches(t *table) bool {
 	usesIndex := r.words == indexIfRare || r.words == indexIfCheaper
-	return usesIndex && t.Search != nil && t.Serving && r.at >= t.Position
+	return usesIndex && t.Search != nil && t.Serving && !t.incomplete && r.at >= t.Position
 }

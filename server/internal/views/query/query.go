@@ -83,6 +83,8 @@ type table struct {
 	permitted *permitted // nil: the caller may read all of it
 	used      bool
 
+	incomplete bool // for this caller, who does not allow that; see incomplete.go
+
 	horizonKnown bool // see horizonOf
 	virtualScans int
 
@@ -241,6 +243,9 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		r.functions.BeforeMatch = r.countMatch
 	}
 	if err := r.findTables(reader); err != nil {
+		return result, err
+	}
+	if err := r.findIncomplete(reader.DB); err != nil {
 		return result, err
 	}
 	stmt, err := r.prepare(reader)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/definition"
@@ -15,7 +16,7 @@ import (
 var (
 	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX (\w+):` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
 	pastStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + pastPlanPrefix + `((?:[a-c][=<>+-])*)(.*)$`)
-	partStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + permittedPlanPrefix + `\w+:([=<>+-]*):(\d*):(.*)$`)
+	partStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + permittedPlanPrefix + `\w+:([=<>+a-z-]*):(\d*):[^:]*:[^:]*:(.*)$`)
 	searchStep = regexp.MustCompile(`^SCAN (\S*` + schema.TablePrefix + `\w+_search) VIRTUAL TABLE INDEX .*$`)
 	storedWord = regexp.MustCompile(`(main\.)?\w+`)
 )
@@ -67,7 +68,9 @@ func translatePartStep(table, comparisons, index string) string {
 	}
 	conditions := ""
 	for _, how := range comparisons {
-		conditions += "a" + string(how)
+		if !unicode.IsLetter(how) { // those narrow no scan
+			conditions += "a" + string(how)
+		}
 	}
 	return virtualStep([]string{"", table, conditions, ""}, func(byte) string { return "key" })
 }

@@ -111,7 +111,7 @@ type rewriteKey struct {
 func (r *run) rewriteKey() rewriteKey {
 	access := make([]byte, 0, 16)
 	for _, t := range r.tables {
-		access = append(access, byte('a'+schema.Bool(t.permitted != nil)+2*schema.Bool(r.searches(t))))
+		access = append(access, byte('a'+2*int64(t.source())+schema.Bool(r.searches(t))))
 	}
 	return rewriteKey{r.SQL, sqlrewrite.Shape(r.SQLQuery), string(access)}
 }

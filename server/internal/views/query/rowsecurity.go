@@ -42,6 +42,17 @@ func permits(d *definition.Definition, who Caller) (_ *permitted, ok bool) {
 	return &p, len(p.keys) > 0
 }
 
+// source returns where a statement gets the view's rows.
+func (t *table) source() schema.RowSource {
+	switch {
+	case t.incomplete:
+		return schema.CheckedRows
+	case t.permitted != nil:
+		return schema.PermittedRows
+	}
+	return schema.AllRows
+}
+
 // MayQuery reports whether a caller may query all or a part of a view.
 func MayQuery(d *definition.Definition, who Caller) bool {
 	_, ok := permits(d, who)
@@ -92,12 +103,14 @@ func (t *table) count(db *schema.DB, selection string, ranges keyRanges, most in
 	return n, err
 }
 
+const rowsInRange = "#rows WHERE key >= ?1 AND key < ?2"
+
 // countRows counts the rows that the caller may read, but may stop at most.
 func (t *table) countRows(db *schema.DB, most int64) (int64, error) {
 	if t.permitted == nil {
 		return t.Rows, nil
 	}
-	return t.count(db, "#rows WHERE key >= ?1 AND key < ?2", t.permitted.keys, most)
+	return t.count(db, rowsInRange, t.permitted.keys, most)
 }
 
 // permittedGaps returns what the caller's part lacks at a position. The whole view lacks all.

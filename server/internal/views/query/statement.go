@@ -132,17 +132,15 @@ func (r *run) defineTables(reader *reader) error {
 		if err := reader.registerVirtual(t); err != nil {
 			return err
 		}
-		switch inPart := t.permitted != nil; {
+		switch source := t.source(); {
 		case !t.Serving:
-			maps.Copy(wanted, t.Selects(schema.Present, schema.NoTables, inPart))
+			maps.Copy(wanted, t.Selects(schema.Present, schema.NoTables, source))
 		case slices.Contains(r.copied, t.ID):
-			maps.Copy(wanted, t.Selects(r.at, schema.Copied, inPart))
+			maps.Copy(wanted, t.Selects(r.at, schema.Copied, source))
 		case r.at < t.Position:
-			maps.Copy(wanted, t.Selects(r.at, schema.InPlace, inPart))
-		case inPart:
-			maps.Copy(wanted, t.SelectsPermittedNow)
+			maps.Copy(wanted, t.Selects(r.at, schema.InPlace, source))
 		default:
-			maps.Copy(wanted, t.SelectsNow)
+			maps.Copy(wanted, t.SelectsNow[source])
 		}
 	}
 	text := strings.ToLower(r.SQL)

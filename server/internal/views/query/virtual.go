@@ -13,7 +13,7 @@ import (
 func (r *reader) registerVirtual(t *table) error {
 	of := buildTable{r, t.ID}
 	err := register(r, t.PastTable, pastVTab{of}, "CREATE TABLE x(key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, "+t.DeclaredColumns()+")")
-	if err == nil && t.permitted != nil {
+	if err == nil && t.source() != schema.AllRows {
 		err = register(r, t.TablesPrefix+"permitted", permittedVTab{of}, "CREATE TABLE x(key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, "+t.DeclaredColumns()+") WITHOUT ROWID")
 	}
 	if err == nil && t.Search != nil {

@@ -15,9 +15,9 @@ type Layout struct {
 	DefinedAt firn.Position // as of which the definitions were read
 
 	// These follow from the plan's id. They are computed once, because every query needs them.
-	TablesPrefix                    string
-	RowsTable, PastTable            string
-	SelectsNow, SelectsPermittedNow map[string]string
+	TablesPrefix         string
+	RowsTable, PastTable string
+	SelectsNow           [CheckedRows + 1]map[string]string
 }
 
 // NewLayout returns the layout for one version of a view.
@@ -25,7 +25,9 @@ func NewLayout(p *definition.Plan, version uint64, definedAt firn.Position) *Lay
 	l := &Layout{Plan: p, Version: version, DefinedAt: definedAt}
 	l.TablesPrefix = l.Statement("#").String()
 	l.RowsTable, l.PastTable = l.Statement("#rows").String(), l.Statement("#past").String()
-	l.SelectsNow, l.SelectsPermittedNow = l.Selects(Present, InPlace, false), l.Selects(Present, InPlace, true)
+	for source := range CheckedRows + 1 {
+		l.SelectsNow[source] = l.Selects(Present, InPlace, source)
+	}
 	return l
 }
 

@@ -153,9 +153,18 @@ const (
 	NoTables             // they may not exist; the SELECT has no rows, and serves to check a statement
 )
 
+// RowSource is where a SELECT gets the current rows of a build.
+type RowSource uint8
+
+// The sources of rows.
+const (
+	AllRows       RowSource = iota
+	PermittedRows           // #permitted, which has only those that the caller may read
+	CheckedRows             // the same, and every statement reads it, so that it can fail for a missing row
+)
+
 // Selects returns the SELECT for each table under which users see the build, as of a position.
-// With inPart it has only the rows that the caller may read.
-func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[string]string {
+func (l *Layout) Selects(at firn.Position, access TableAccess, source RowSource) map[string]string {
 	columns := "SELECT key AS _key, " + l.EachColumn(func(stored string, c definition.Column) string { return stored + " AS " + Quoted(c.Name) })
 	rows, past := "main."+l.RowsTable, "main."+l.PastTable
 	virtual := func(table string) string {
@@ -164,7 +173,7 @@ func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[
 		}
 		return table
 	}
-	if inPart {
+	if source != AllRows {
 		rows = virtual("main." + l.TablesPrefix + "permitted")
 	}
 	if access == NoTables {
@@ -183,9 +192,13 @@ func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[
 	if at != Present {
 		all[l.Name] += begun + " UNION ALL " + view + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
 	}
+	never := "NULL"
+	if source == CheckedRows { // with a constant, a condition on _until would skip the rows
+		never = "nullif(since, since)"
+	}
 	versions := columns + ", partial AS _partial, since AS _from, "
 	all[l.Name+definition.HistorySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + virtual(past+begun) +
-		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
+		" UNION ALL " + versions + "CAST(" + never + " AS INTEGER) FROM " + rows + begun
 	return all
 }
 

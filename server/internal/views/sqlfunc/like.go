@@ -29,7 +29,24 @@ const (
 // IsPlainPattern reports whether SQLite's LIKE gives the same results for a pattern. It must be
 // ASCII and have no i, which also matches İ.
 func IsPlainPattern(pattern string) bool {
-	return len(pattern) <= LikeBytesMax && !strings.ContainsFunc(pattern, func(c rune) bool { return c >= utf8.RuneSelf || c == 'i' || c == 'I' })
+	return len(pattern) <= LikeBytesMax && !strings.ContainsFunc(pattern, needsFolding)
+}
+
+func needsFolding(c rune) bool { return c >= utf8.RuneSelf || c == 'i' || c == 'I' }
+
+// PlainPattern is the function that turns a pattern into a plain one, which matches the same texts or more.
+const PlainPattern = "_firn_plain_pattern"
+
+func plainPattern(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	loosen := func(c rune) rune {
+		if needsFolding(c) {
+			return '_'
+		}
+		return c
+	}
+	if args[0].Type() != sqlite3.NULL {
+		ctx.ResultText(strings.Map(loosen, args[0].Text()))
+	}
 }
 
 func like(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

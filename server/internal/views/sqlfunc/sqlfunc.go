@@ -188,6 +188,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 
 		create(Like, 2, like),
 		create(Like, 3, like),
+		create(PlainPattern, 1, plainPattern),
 		create(LikeCall, 2, likeCall),
 		create(LikeCall, 3, likeCall),
 		create("lower", 1, toCase(unicode.LowerCase)),

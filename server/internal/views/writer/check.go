@@ -78,10 +78,10 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 }
 
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
-	for _, w := range b.Gaps(b.Progress).Warnings(b.Name) {
-		if w.Kind != firn.WarnFailedRows { // these are listed
-			all = append(all, w.Message)
-		}
+	gaps := b.Gaps(b.Progress)
+	gaps.Failed = 0 // these are listed
+	for _, w := range gaps.Warnings(b.Name) {
+		all = append(all, w.Message)
 	}
 	stats := dryrun.RowStats{Rows: found.Rows, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
 	if err := b.findLongestRow(&stats); err != nil {

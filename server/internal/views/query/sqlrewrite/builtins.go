@@ -28,6 +28,12 @@ func (r *rewriter) like(e *ast.LikeExpr, s *scope) {
 	r.wrap(e, call(sqlfunc.Like))
 	if e.Not {
 		r.wrap(e, wrapper{"(NOT ", ")"})
+	} else if text.isKey() && e.Escape == nil && isFixedText(e.Y) {
+		// SQLite tells a virtual table only of its own LIKE. An incomplete view needs that to rule out a failed row.
+		if key, ok := r.repeated(e.X); ok {
+			fixed, _ := r.repeated(e.Y)
+			r.wrap(e, wrapper{"(", " AND " + key + " LIKE " + sqlfunc.PlainPattern + "(" + fixed + "))"})
+		}
 	}
 }
 
