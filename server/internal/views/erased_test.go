@@ -60,7 +60,7 @@ indexes: [name]
 
 	check(n.erase(firn.EraseRequest{Stream: "order-5", Purge: true}))
 	n.want("SELECT _key, name FROM orders ORDER BY 1", `[["order-1","other"],["order-2",""],["order-3",""],["order-4","bob"]]`)
-	n.want("SELECT _key, name FROM mails ORDER BY 1", `[["",""],["bob@b","bob"]]`)
+	n.wantRest("SELECT _key, name FROM mails ORDER BY 1", `[["",""],["bob@b","bob"]]`)
 	if failed := n.view("orders").Failed + n.view("mails").Failed; failed > 0 {
 		t.Errorf("%d failures of erased events are left", failed)
 	}

@@ -133,7 +133,7 @@ func TestAmountsThatALenientUpcasterJoins(t *testing.T) {
 	n.define("{view: codes, category: inv, columns: {total: text, paid: decimal}}")
 	for range 2 {
 		n.wantRest("SELECT count(*) FROM merged WHERE _key = 'inv-1'", "[[0]]")
-		n.want("SELECT count(*) FROM added WHERE _key = 'inv-1'", "[[0]]")
+		n.wantRest("SELECT count(*) FROM added WHERE _key = 'inv-1'", "[[0]]")
 		n.want("SELECT total FROM codes", `[["1025"],["12"]]`)
 		n.change("inv-1", firn.Truncate{Before: 1}) // the row is folded again
 	}

@@ -381,7 +381,7 @@ func (x *randomLife) compare(everyPosition bool) {
 		for name, v := range x.compared {
 			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at), AllowIncomplete: true})
 			rows, gaps := plainFold(events, v, at)
-			if v.routing != "" {
+			if v.routing != "" || gaps.Partial == 0 {
 				gaps.FirstTruncated = x.firstTruncated(events, at)
 			}
 			want := rowsText(rows)

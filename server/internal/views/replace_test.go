@@ -76,7 +76,7 @@ func TestListsThatFail(t *testing.T) {
 	n.append("a-100", `Set {"from": 0, "to": 1, "whole": true}`)
 	n.wantRest("SELECT count(*), max(n) FROM v", `[[1000,999]]`)
 	n.append("a-1", `Set {"from": 0, "to": 0, "whole": true}`)
-	n.want("SELECT (SELECT count(*) FROM v), count(*) FROM v_history", `[[0,1000]]`)
+	n.wantRest("SELECT (SELECT count(*) FROM v), count(*) FROM v_history", `[[0,1000]]`)
 	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "v"}))
 	for i, reason := range []string{"have 1001 different keys", "have 1001 different keys", "lacks the name of the stream"} {
 		if len(failures) != 3 || !strings.Contains(failures[i].Reason, reason) {

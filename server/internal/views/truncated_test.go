@@ -37,6 +37,21 @@ const (
 	lentToAnn   = `Lent {"member": "ann"}`
 )
 
+func TestAStreamThatLosesItsEventsWithARule(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define("view: members" + booksOut)
+	n.append("loan-1", lentToAnn, "Noted {}")
+	n.append("loan-2", lentToAnn)
+	n.change("loan-2", firn.Delete{})
+	n.wantTruncated("after a delete", "[[1,false]]", "")
+	n.change("loan-1", firn.Truncate{Before: 1})
+	n.wantTruncated("after the truncation", "[]", "loan-1")
+	n.restartWith(nil)
+	n.awaitBuilds()
+	n.wantTruncated("after a rebuild", "[]", "loan-1")
+}
+
 func TestAKeyedRowThatLosesAWholeStream(t *testing.T) {
 	t.Parallel()
 	n := start(t)

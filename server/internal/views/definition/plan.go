@@ -29,6 +29,8 @@ type Plan struct {
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
 
+	NotesTruncations bool // a stream can lose events, and leave no partial row; see schema/truncated.go
+
 	MayRound       bool // its rows may differ from those before command.VersionExactRules
 	RoutesMayRound bool // the same for its key, each and remember
 
@@ -72,6 +74,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 		fmt.Fprintf(formerID, " %d %q", d.Search, formerWordsVersion)
 	}
 	ignoresSome := slices.Contains(slices.Collect(maps.Values(p.fold.RuleTexts())), "ignore")
+	p.NotesTruncations = d.HasKey() || ignoresSome && !d.Lenient
 	if dependsOnChecks := d.HasKey() || p.MayRound || ignoresSome; dependsOnChecks && !d.Lenient {
 		fmt.Fprint(h, " checked")
 	}

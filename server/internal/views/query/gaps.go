@@ -13,7 +13,7 @@ func (t *table) gapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {
 	if err == nil && t.permitted != nil {
 		all, err = t.permittedGaps(db, at, all)
 	}
-	if err == nil {
+	if all.FirstTruncated = ""; err == nil && t.WarnsOfTruncations(all.Partial) {
 		all.FirstTruncated, err = t.firstTruncated(db, at)
 	}
 	return all, err

@@ -11,9 +11,6 @@ import (
 
 // firstTruncated returns [firn.ViewGaps].FirstTruncated for the caller's part of a view at a position.
 func (t *table) firstTruncated(db *schema.DB, at firn.Position) (stream string, err error) {
-	if !t.HasKey() || t.AcceptsPartial {
-		return "", nil
-	}
 	at = min(at, t.Position)
 	if stream, err = t.FirstTruncatedAt(db, at); stream == "" || err != nil || t.permitted == nil {
 		return stream, err

@@ -11,7 +11,10 @@ import (
 // Gaps returns what a build lacks at its position.
 func (l *Layout) Gaps(p Progress) firn.ViewGaps {
 	if l.AcceptsPartial {
-		p.Partial, p.FirstTruncated = 0, ""
+		p.Partial = 0
+	}
+	if !l.WarnsOfTruncations(uint64(p.Partial)) {
+		p.FirstTruncated = ""
 	}
 	return firn.ViewGaps{
 		Failed: uint64(p.Failed), Partial: uint64(p.Partial), Keyless: uint64(p.Keyless), FirstKeyless: p.FirstKeyless,

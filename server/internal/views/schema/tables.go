@@ -101,7 +101,7 @@ const UnbuiltFunction = TablePrefix + "unbuilt"
 // CreateTables creates the tables and indexes of a build.
 func (l *Layout) CreateTables(db *DB) error {
 	sql := fmt.Sprintf(createTables, l.DeclaredColumns())
-	if l.HasKey() {
+	if l.NotesTruncations {
 		sql += createTruncated
 	}
 	if l.HasEach() {

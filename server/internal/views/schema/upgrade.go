@@ -27,7 +27,7 @@ func (l *Layout) CanContinue(db *DB, id string, mayBeOld bool) (can bool, err er
 	}
 	const optional = `SELECT sum(name = '#ledgers') = ? AND sum(name = '#rounded') = ? AND sum(name = '#truncated') = ? FROM sqlite_schema`
 	note := func(stmt *sqlite3.Stmt) { can = stmt.ColumnBool(0) }
-	err = db.Each(Statement{id, optional}, note, l.Additive != nil, l.MayRound, l.HasKey())
+	err = db.Each(Statement{id, optional}, note, l.Additive != nil, l.MayRound, l.NotesTruncations)
 	if err != nil || !can || !mayBeOld || !l.HasKey() {
 		return can, err
 	}

@@ -105,7 +105,7 @@ func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, s
 		if next.first != held.first {
 			err = b.moveCut(ctx, s, stream, held.first, next.first)
 		}
-		if err == nil && isUrgent && b.HasKey() && max(held.first, next.first) > 0 {
+		if err == nil && isUrgent && b.NotesTruncations && max(held.first, next.first) > 0 {
 			err = b.noteTruncated(s, stream, next.first, visible[i])
 		}
 		if err == nil && next != held {

@@ -195,7 +195,7 @@ func (w *Writer) loadBuild(s schema.StoredBuild, p *schema.Layout, mayBeOld bool
 	}
 	b := w.newBuild(p)
 	b.Progress, w.builds = s.Progress, append(w.builds, b)
-	if !b.HasKey() {
+	if !b.NotesTruncations {
 		return nil
 	}
 	return b.findFirstTruncated()

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/engine"
 )
 
-// noteTruncated records in #truncated why a stream of a view with a key has its cut.
+// noteTruncated records in #truncated why a stream has its cut.
 func (b *build) noteTruncated(s engine.Sight, stream string, first firn.Revision, v engine.Visible) error {
 	isTruncated, isKnown := first > v.Deleted, false
 	err := b.db.Each(b.Statement("SELECT first, position NOT NULL FROM #truncated WHERE stream = ?"), func(stmt *sqlite3.Stmt) {
