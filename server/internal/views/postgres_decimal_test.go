@@ -20,7 +20,8 @@ func TestDecimalsAgreeWithPostgres(t *testing.T) {
 	}
 	for range testenv.Rounds(200, 3000) {
 		for _, q := range g.questions() {
-			types, want := askPostgres(t, pg, q.sql)
+			types, want, err := askPostgres(t, pg, q.sql)
+			check(err)
 			got := n.ask(firn.SQLQuery{SQL: q.sql})
 			if err := compareRows(types, got.Rows, want); err != nil || len(got.Warnings) > 0 {
 				t.Fatalf("%s: %v, with the warnings %v", q.sql, err, got.Warnings)

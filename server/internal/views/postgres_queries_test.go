@@ -140,7 +140,8 @@ type dialects struct{ firn, postgres string }
 
 type queryMaker struct {
 	*rand.Rand
-	args map[string]any // of the query that is being made
+	grammar map[string][]string
+	args    map[string]any // of the query that is being made
 }
 
 func oneOf[T any](g *queryMaker, choices ...T) T { return choices[g.IntN(len(choices))] }
@@ -151,7 +152,7 @@ func (g *queryMaker) query() (dialects, map[string]any) {
 }
 
 func (g *queryMaker) expand(name string, depth int) dialects {
-	forms, found := grammar[name]
+	forms, found := g.grammar[name]
 	if !found {
 		return g.value(name)
 	}
@@ -174,6 +175,9 @@ func (g *queryMaker) expand(name string, depth int) dialects {
 // value makes a literal, or an argument in one of the types that programs pass.
 func (g *queryMaker) value(name string) dialects {
 	switch name {
+	case "id":
+		id := fmt.Sprint(g.IntN(messyRows))
+		return dialects{id, id}
 	case "amount":
 		number := amount(g.cents())
 		return g.literalOrArgument(string(number), number)

@@ -48,7 +48,7 @@ WHERE type = 'Issued'`
 // TestAgreesWithPostgres asks both systems random queries about random invoices. No query gives cause
 // for a warning, so one counts as a difference.
 func TestAgreesWithPostgres(t *testing.T) {
-	g := &queryMaker{Rand: rand.New(rand.NewPCG(testenv.Seed(t), 0))}
+	g := &queryMaker{Rand: rand.New(rand.NewPCG(testenv.Seed(t), 0)), grammar: grammar}
 	n, pg := start(t), newPostgresDatabase(t)
 	n.define(invoicesView)
 	must(pg.Exec(t.Context(), "CREATE TABLE events (stream text, type text, data jsonb)"))
@@ -73,7 +73,10 @@ func TestAgreesWithPostgres(t *testing.T) {
 			}
 		}
 		q, args := g.query()
-		types, want := askPostgres(t, pg, q.postgres)
+		types, want, err := askPostgres(t, pg, q.postgres)
+		if err != nil {
+			t.Fatalf("%v\n%s", err, q.postgres)
+		}
 		got, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: q.firn, Named: args, At: at, FailOnWarning: true})
 		if err == nil {
 			err = compareRows(types, got.Rows, want)
@@ -109,10 +112,10 @@ func newPostgresDatabase(t *testing.T) *pgx.Conn {
 }
 
 // askPostgres returns values as the server prints them, so that no float64 comes between.
-func askPostgres(t *testing.T, pg *pgx.Conn, sql string) (types []uint32, rows [][]any) {
+func askPostgres(t *testing.T, pg *pgx.Conn, sql string) (types []uint32, rows [][]any, _ error) {
 	result := pg.PgConn().ExecParams(t.Context(), sql, nil, nil, nil, nil).Read()
 	if result.Err != nil {
-		t.Fatalf("%v\n%s", result.Err, sql)
+		return nil, nil, result.Err
 	}
 	for _, field := range result.FieldDescriptions {
 		types = append(types, field.DataTypeOID)
@@ -126,7 +129,7 @@ func askPostgres(t *testing.T, pg *pgx.Conn, sql string) (types []uint32, rows [
 		}
 		rows = append(rows, row)
 	}
-	return types, rows
+	return types, rows, nil
 }
 
 func compareRows(types []uint32, got, want [][]any) error {
