@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -37,6 +38,7 @@ func TestRandomSchedules(t *testing.T) {
 	}
 	steps, late := testenv.Rounds(600, 5000), new(command.Fire)
 	before := map[firn.Position]map[string]string{}
+	pending := map[firn.Position]string{}
 	for step := range steps {
 		switch n := g.IntN(200); {
 		case n < 12:
@@ -88,6 +90,12 @@ func TestRandomSchedules(t *testing.T) {
 		if head, _ := s.Engine().Head(); step%(steps/4) == 40 || before[head] != nil {
 			before[head] = s.keys()
 		}
+		if head, _ := s.Engine().Head(); step%10 == 0 {
+			pending[head] = sortedOutcomes(model.Schedules(ctx, firn.ScheduleQuery{}))
+		}
+	}
+	for head, want := range pending {
+		same(head, sortedOutcomes(s.Engine().Sight(s.now).PendingSchedules(ctx, head, false)), want)
 	}
 	for _, q := range []firn.Query{{All: true}, {Stream: firn.SchedulesStream}} {
 		same("the log", outcomes(s.Read(ctx, q)), outcomes(store.Read(ctx, q)))
@@ -140,6 +148,10 @@ func outcomes[T any](all iter.Seq2[T, error]) string {
 		text = fmt.Appendln(text, outcome(one, err))
 	}
 	return string(text)
+}
+
+func sortedOutcomes[T any](all iter.Seq2[T, error]) string {
+	return strings.Join(slices.Sorted(strings.Lines(outcomes(all))), "")
 }
 
 // scheduleGenerator uses few keys and streams at a time, so that calls meet.

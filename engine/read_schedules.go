@@ -93,6 +93,50 @@ func (e *Engine) Schedules(ctx context.Context, q firn.ScheduleQuery, keep func(
 	}
 }
 
+// PendingSchedules yields the schedules that were pending at a position, as they were then. Their Writes
+// are there only withTypes, and have only the types of the events. It is meant for a recent position.
+func (s Sight) PendingSchedules(ctx context.Context, at firn.Position, withTypes bool) iter.Seq2[firn.ScheduleInfo, error] {
+	return func(yield func(firn.ScheduleInfo, error) bool) {
+		var list *schedules.Pending
+		read := s.engine.scheduleReading(ctx)
+		err := read(func(r *schedules.Reader) (err error) {
+			list, err = r.Pending(at, withTypes)
+			return err
+		})
+		for err == nil && list.More() {
+			var page []firn.ScheduleInfo
+			err = read(func(r *schedules.Reader) (err error) {
+				page, err = list.Next(r)
+				return err
+			})
+			for _, info := range page {
+				if !yield(info, nil) {
+					return
+				}
+			}
+			if err == nil && list.Needs > 0 {
+				list.Moves[list.Needs], err = s.engine.idAt(ctx, list.Needs)
+			}
+		}
+		if err != nil {
+			yield(firn.ScheduleInfo{}, err)
+		}
+	}
+}
+
+// idAt returns the id of an event that is committed, and perhaps not yet shown to readers.
+func (e *Engine) idAt(ctx context.Context, p firn.Position) (firn.ID, error) {
+	if err := e.WaitHead(ctx, p-1); err != nil {
+		return firn.ID{}, err
+	}
+	stored, err := e.RecordAt(ctx, p)
+	if err != nil {
+		return firn.ID{}, err
+	}
+	event, err := new(record.Decoder).Event(stored.Stream, stored.Bytes)
+	return event.ID, err
+}
+
 // ScheduleStatus is [firn.Scheduler].ScheduleStatus, without Now. It costs one seek.
 func (e *Engine) ScheduleStatus() (firn.ScheduleStatus, error) {
 	if err := e.store.Enter(); err != nil {

@@ -14,6 +14,7 @@ type Step struct {
 
 	Reads    [][]string  // by rename, move, drop and convert, unless the step has filled them
 	Removes  [][]string  // by rename, move and drop
+	Targets  [][]string  // where each of Removes goes; none for drop
 	Converts [][]string  // also those that the step has filled
 	Writes   [][]string  // by rename, move and default, unless drop names them
 	Program  *jq.Program // it runs last; nil without jq
@@ -59,7 +60,7 @@ func (s *step) describe() Step {
 		}
 		switch o.kind {
 		case renameOp, moveOp, dropOp:
-			d.Removes = append(d.Removes, names)
+			d.Removes, d.Targets = append(d.Removes, names), append(d.Targets, path(target.String()).names())
 		case convertOp:
 			d.Converts = append(d.Converts, names)
 		case defaultOp:

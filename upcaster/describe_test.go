@@ -24,7 +24,7 @@ personal: [{type: A, subject: k, item: /l/*/id, replace: {/l/*/name: ""}}]`), fi
 	}
 	steps := registry.For("").DescribeSteps("A", 0)
 	for _, c := range [][2]string{
-		{fmt.Sprint(d.DescribeSteps()[0]), "{A A 1 2 [[a/b] [t]] [[a/b] [t] [u]] [[c]] [[c] [d e]] <nil>}"},
+		{fmt.Sprint(d.DescribeSteps()[0]), "{A A 1 2 [[a/b] [t]] [[a/b] [t] [u]] [[c] [u] []] [[c]] [[c] [d e]] <nil>}"},
 		{fmt.Sprintf("%d %s %s", len(steps), steps[1].NewType, steps[1].Program), "2 B ."},
 		{fmt.Sprint(registry.For("").Versions()), "map[A:[1 2] B:[2]]"},
 		{fmt.Sprint(d.Tags[0].Reads()), "2 [x y]"},

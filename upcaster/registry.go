@@ -93,6 +93,9 @@ func (r *Registry) Types(wanted func(category string) bool) []string {
 	return union(lists...)
 }
 
+// Categories returns those that have upcasters of their own.
+func (r *Registry) Categories() []string { return slices.Sorted(maps.Keys(r.categories)) }
+
 // For returns the rules of a category; "" is for streams without one.
 func (r *Registry) For(category string) *Rules {
 	if rules := r.categories[category]; rules != nil {

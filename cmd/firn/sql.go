@@ -29,7 +29,8 @@ func newSQLCommand(c *console) *cobra.Command {
 		Use:   "sql [QUERY|-] [ARG…]",
 		Short: "Query views and events with SQL",
 		Long: `Run one SELECT statement, in the SQLite dialect. You can query each view, a NAME_history
-table for each view, and the events table. See firn docs reference/sql.
+table for each view, events, schedules, scheduled_events and parked_events. See firn docs
+reference/sql.
 
 Without a QUERY, a terminal shows a prompt with history and completion.
 

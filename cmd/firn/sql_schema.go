@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -15,6 +16,11 @@ func sqlTables(ctx context.Context, db store) ([]string, error) {
 		tables = append(tables, views[i].Name)
 		if views[i].History {
 			tables = append(tables, views[i].Name+"_history")
+		}
+	}
+	for _, list := range []string{"schedules", "scheduled_events", "parked_events"} {
+		if !slices.Contains(tables, list) { // a view may have its name
+			tables = append(tables, list)
 		}
 	}
 	return tables, err

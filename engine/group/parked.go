@@ -29,9 +29,23 @@ func Asides(e *engine.Engine, group string) iter.Seq2[*command.Aside, error] {
 
 // Parked describes a parked event.
 func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (firn.ParkedEvent, error) {
+	parked, _, err := ParkedAlone(ctx, e, a, now)
+	if err == nil && a.Holds {
+		head, _ := e.Head()
+		rd := reader{engine: e, group: g.Name, now: func() time.Time { return now }}
+		err = engine.RetryAfterLoss(func() (err error) {
+			parked.Behind, err = rd.countBehind(ctx, g, parked.Stream, a.Position, head)
+			return err
+		})
+	}
+	return parked, err
+}
+
+// ParkedAlone is like Parked, but does not count the events that wait. It also returns the event's schema version.
+func ParkedAlone(ctx context.Context, e *engine.Engine, a *command.Aside, now time.Time) (_ firn.ParkedEvent, schema uint32, _ error) {
 	event, err := parkedEvent(ctx, e, a)
 	if err != nil {
-		return firn.ParkedEvent{}, err
+		return firn.ParkedEvent{}, 0, err
 	}
 	parked := firn.ParkedEvent{
 		Stream: event.Stream, Revision: event.Revision, Position: event.Position, ID: event.ID, Type: event.Type,
@@ -39,20 +53,12 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 	}
 	hidden, err := e.Hidden([]engine.Place{{Stream: event.Stream, Revision: a.Revision}}, now)
 	if err != nil {
-		return firn.ParkedEvent{}, err
+		return firn.ParkedEvent{}, 0, err
 	}
 	if hidden[0] {
 		parked.Reason = "" // it may quote the event
 	}
-	if a.Holds {
-		head, _ := e.Head()
-		rd := reader{engine: e, group: g.Name, now: func() time.Time { return now }}
-		err = engine.RetryAfterLoss(func() (err error) {
-			parked.Behind, err = rd.countBehind(ctx, g, event.Stream, a.Position, head)
-			return err
-		})
-	}
-	return parked, err
+	return parked, event.Schema, nil
 }
 
 // parkedEvent returns the event of an aside. If it was scavenged, it returns

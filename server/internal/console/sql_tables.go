@@ -20,7 +20,7 @@ type tableList struct {
 
 type table struct {
 	Name    string
-	View    *firn.View // nil: events, or a history
+	View    *firn.View // nil: a history, or a table that needs no definition
 	Purpose string
 	Columns []firn.Column
 	Open    bool // its columns are shown at first
@@ -57,6 +57,25 @@ var (
 	}
 )
 
+var listTables = []table{
+	{Name: "schedules", Purpose: "Pending schedules", Columns: []firn.Column{
+		{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "streams", Type: firn.JSONColumn},
+		{Name: "event_count", Type: firn.IntegerColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "id", Type: firn.TextColumn},
+		{Name: "actor", Type: firn.TextColumn}, {Name: "recurring", Type: firn.BooleanColumn}, {Name: "every", Type: firn.TextColumn},
+		{Name: "cron", Type: firn.TextColumn}, {Name: "time_zone", Type: firn.TextColumn}, {Name: "until", Type: firn.TimeColumn},
+		{Name: "fired", Type: firn.IntegerColumn},
+	}},
+	{Name: "scheduled_events", Purpose: "The events that they will append", Columns: []firn.Column{
+		{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "stream", Type: firn.TextColumn},
+		{Name: "type", Type: firn.TextColumn}, {Name: "schedule_id", Type: firn.TextColumn},
+	}},
+	{Name: "parked_events", Purpose: "The events that groups have parked", Columns: []firn.Column{
+		{Name: "group_name", Type: firn.TextColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn},
+		{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "id", Type: firn.TextColumn},
+		{Name: "attempts", Type: firn.IntegerColumn}, {Name: "reason", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
+	}},
+}
+
 func (v *visit) tables(at string) (l tableList, err error) {
 	list, err := get[jsonapi.ViewList](v, "/v1/views")
 	if err != nil {
@@ -70,6 +89,11 @@ func (v *visit) tables(at string) (l tableList, err error) {
 		}
 	}
 	l.Tables = append(l.Tables, table{Name: "events", Purpose: "The events that you may read", Open: len(l.Views) == 0, Columns: eventColumns})
+	for _, t := range listTables {
+		if !slices.ContainsFunc(l.Views, func(v firn.View) bool { return v.Name == t.Name }) {
+			l.Tables = append(l.Tables, t)
+		}
+	}
 	if len(l.Views) > 0 {
 		return l, nil
 	}

@@ -57,7 +57,7 @@ func testSQL(u user) {
 	all.follow(odd).has(odd, "1 event")
 
 	// The list must name the columns that queries get.
-	for _, name := range []string{"loans", "loans_history", "events"} {
+	for _, name := range []string{"loans", "loans_history", "events", "schedules", "scheduled_events", "parked_events"} {
 		page := list.follow(name).html
 		_, listed, _ := strings.Cut(page, `id="table-`+name+`"`)
 		listed, _, _ = strings.Cut(listed, "</details>")

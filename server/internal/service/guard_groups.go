@@ -215,13 +215,17 @@ func (g Guard) ParkedAfter(ctx context.Context, name string, after firn.Position
 	g.auditRead(who, "parked events of the group", name)
 	return func(yield func(firn.ParkedEvent, error) bool) {
 		for e, err := range whileAllowed(g, who, g.s.ParkedAfter(ctx, name, after)) {
-			// The group may have followed other streams when it parked the event.
-			sees := err != nil || who.seesGroup(&firn.Group{Stream: e.Stream})
+			sees := err != nil || who.seesParked(&e)
 			if sees && !yield(e, err) {
 				return
 			}
 		}
 	}
+}
+
+// seesParked is for an event of a group that the user sees. That may have followed other streams when it parked it.
+func (who principal) seesParked(e *firn.ParkedEvent) bool {
+	return who.seesGroup(&firn.Group{Stream: e.Stream})
 }
 
 // Replay is [Service.Replay].

@@ -114,10 +114,17 @@ func seesListed(e *engine.Engine, a *security.Account, info *firn.ScheduleInfo) 
 
 func (g Guard) requireSchedules(ctx context.Context, c *firn.Consistency) (principal, error) {
 	who, err := g.identifyAt(ctx, c)
-	if err == nil && !who.Defines() {
-		err = g.refused(who, who.Require(firn.RightAppend, "see schedules", ""))
+	if err == nil {
+		err = g.refused(who, who.maySeeSchedules())
 	}
 	return who, err
+}
+
+func (who principal) maySeeSchedules() error {
+	if who.Defines() {
+		return nil
+	}
+	return who.Require(firn.RightAppend, "see schedules", "")
 }
 
 // Schedule is [Service.Schedule]. One that the caller may not see is not found.

@@ -33,6 +33,7 @@ type schemaFor struct {
 // readSchema is a schema that is compiled when the first event needs it.
 type readSchema struct {
 	of      schemaFor
+	text    json.RawMessage
 	compile func() (*upcaster.Schema, error) // after an error, the events that need it are refused
 }
 
@@ -66,7 +67,7 @@ func (all *schemas) next(at firn.Position, defined []engine.Definition) *schemas
 	next.list = recompile(all.list, defined, func(d *engine.Definition) readSchema {
 		text, _ := sourceOf(d) // an empty text is for no events
 		of, schema, err := parseSchema(text)
-		return readSchema{of, sync.OnceValues(func() (*upcaster.Schema, error) {
+		return readSchema{of, schema, sync.OnceValues(func() (*upcaster.Schema, error) {
 			if err != nil {
 				return nil, err
 			}

@@ -44,6 +44,7 @@ type shapes struct {
 // shapeCache keeps the latest definitions in usable form.
 type shapeCache struct {
 	schemas schemaCache
+	fields  fieldCache
 	latest  atomic.Pointer[shapes]
 
 	updating sync.Mutex

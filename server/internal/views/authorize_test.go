@@ -164,7 +164,7 @@ func TestViewsThatTheCallerMayNotRead(t *testing.T) {
 	wantForbidden("all_shops")
 	_, err := ask(`SELECT 1 FROM ` + stored + ` NATURAL JOIN (SELECT 'ann' AS c2)`)
 	wantError(t, err, firn.ErrInvalid, "reserved")
-	if _, err := ask(`SELECT * FROM other`); !strings.HasSuffix(fmt.Sprint(err), "available: events, a_shops") {
+	if _, err := ask(`SELECT * FROM other`); !strings.HasSuffix(fmt.Sprint(err), "available: events, parked_events, scheduled_events, schedules, a_shops") {
 		t.Errorf("an unknown table gave %v", err)
 	}
 	for sql, want := range map[string]string{

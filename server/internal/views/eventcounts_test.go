@@ -195,7 +195,7 @@ func TestCountsAgreeWithThePlainRead(t *testing.T) {
 				q, caller := n.query(), n.IntN(len(callers))
 				ask := func(index string) firn.SQLResult {
 					q := q
-					q.SQL = strings.ReplaceAll(q.SQL, "#", index)
+					q.SQL, q.AllowIncomplete = strings.ReplaceAll(q.SQL, "#", index), true
 					result, err := callers[caller](t.Context(), q)
 					if err != nil {
 						t.Fatalf("seed %d, %+v: %v", seed, q, err)

@@ -136,7 +136,8 @@ var tools = []*tool{
 		name: "sql", words: []string{"sql"}, narrow: "aggregate, or select fewer rows and columns",
 		about: "Run one SELECT, in SQLite's dialect with exact decimals. Each view is a table, whose column _key names the row, and " +
 			"NAME_history has its earlier rows. The table events has position, stream, category, revision, type, time, data and more: " +
-			"group it by category and type to see what the store has. See the page reference/sql.",
+			"group it by category and type to see what the store has. " +
+			"The tables schedules, scheduled_events and parked_events have what is pending or parked. See the page reference/sql.",
 		params: []param{{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam},
 	},
 	{

@@ -60,7 +60,9 @@ func (r *run) authorizeRead(table, column, within string) error {
 			return nil
 		}
 	}
-	r.readsFault = r.readsFault || table == definition.EventsTable && column == "fault"
+	if r.listOf(table) != nil {
+		return nil
+	}
 	mayBeOwn := column == "" && !definition.IsSQLiteName(table) && !strings.HasPrefix(table, schema.TablePrefix) // a table of WITH
 	if mayBeOwn || table == definition.EventsTable || slices.Contains(definition.TableFunctions, table) {
 		return nil

@@ -14,6 +14,7 @@
 //	sqlrewrite                 how a statement is changed for exact decimals, times and Unicode
 //	rowsecurity.go             the part of a view that a caller may read, with permittedtable.go
 //	events.go                  the table events
+//	listtable.go               the tables of schedules and parked events, with lists.go
 //	pastplan.go                how SQL reads earlier versions of rows, with pastcursor.go
 //	searchtable.go             how SQL reads the index of words
 //	gaps.go                    how answers say what a view lacks

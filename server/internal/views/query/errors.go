@@ -153,7 +153,7 @@ func (r *run) errNoTable(name string) error {
 	case isHistory && !l.Shown().History:
 		return firn.Errorf(firn.ErrNotFound, "the view %s keeps no history; define it with history: true", view)
 	}
-	return errNoView(r.catalog, r.who, "table", name, definition.EventsTable)
+	return errNoView(r.catalog, r.who, "table", name, r.builtInTables()...)
 }
 
 func errNoView(c *schema.Catalog, who Caller, noun, name string, others ...string) error {

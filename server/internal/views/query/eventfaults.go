@@ -3,6 +3,7 @@ package query
 import (
 	"errors"
 	"fmt"
+	"math/bits"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
@@ -15,47 +16,63 @@ const jsonDepthMax = 1000
 
 // eventFaults is what a query knows about events that it cannot read as it should.
 type eventFaults struct {
-	readsFault   bool // the statement uses the column fault, so it needs no warning
 	upcastWarned bool
 
-	// One event that is too deep fails any statement that applies a JSON function to it. The query
-	// then runs again without such values. Until then they are there, for a plain SELECT data.
-	mayBeDeep  bool
-	hidesDeep  bool
-	deepWarned bool
+	// The last value that is too deep. Reading it is no error, but a JSON function then fails, and
+	// SQLite does not say on what.
+	deepColumn, deepEvent string
 }
 
-// warnOfUpcast is called when the statement reads a column of an event whose upcaster has failed.
-func (r *run) warnOfUpcast(e *firn.Event, column string) {
-	isUpcast := column == "type" || column == "data" || column == "schema"
-	if !isUpcast || r.readsFault || r.upcastWarned {
-		return
+// upcastColumns are those that are wrong in an event whose upcaster has failed.
+var upcastColumns = columnSet("type", "data", "data_bytes", "schema")
+
+var faultColumn = bits.TrailingZeros64(columnSet("fault"))
+
+// faultFlag returns what a condition says about such events. The cursor applies it, because SQLite
+// may evaluate other conditions first.
+func faultFlag(c sqlite3.IndexConstraint) int {
+	switch {
+	case !c.Usable || c.Column != faultColumn:
+		return 0
+	case c.Op == sqlite3.INDEX_CONSTRAINT_ISNULL:
+		return skipsFaults
+	case c.Op == sqlite3.INDEX_CONSTRAINT_ISNOTNULL:
+		return wantsFaults
 	}
-	r.upcastWarned = true
-	r.warn(firn.SQLWarning{Kind: firn.WarnFailedUpcast, Message: fmt.Sprintf(
-		"events that could not be upcast are read as stored, such as revision %d of %s: %.200s; correct the upcaster, or add WHERE fault IS NULL", e.Revision, e.Stream, e.Fault.Message)})
+	return 0
 }
 
-// hidesJSON reports whether a value of an event is read as NULL.
-func (r *run) hidesJSON(e *firn.Event, column, value string) bool {
-	if len(value) <= 2*jsonDepthMax {
-		return false
+// readAsStored is called when the statement reads one of the upcastColumns, and has not asked for faults.
+func (r *run) readAsStored(e *firn.Event) error {
+	if r.upcastWarned {
+		return nil
 	}
-	r.mayBeDeep = true
-	if !r.hidesDeep || jsonDepth(value) <= jsonDepthMax {
-		return false
+	cause := fmt.Sprintf("revision %d of %s (position %d): %.300s", e.Revision, e.Stream, e.Position, e.Fault.Message)
+	if r.AllowIncomplete {
+		r.upcastWarned = true
+		r.warn(firn.SQLWarning{Kind: firn.WarnIncomplete, Message: "events that could not be upcast are read as stored, such as " + cause})
+		return nil
 	}
-	if !r.deepWarned {
-		r.deepWarned = true
-		r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
-			"JSON that is nested more than %d levels deep is read as NULL, such as the %s of revision %d of %s; leave such events out with WHERE json_valid(%[2]s)", jsonDepthMax, column, e.Revision, e.Stream)})
-	}
-	return true
+	err := firn.Errorf(firn.ErrProgram, "the query needs %s; correct the upcaster, leave such events out with WHERE fault IS NULL, or look at them with WHERE fault IS NOT NULL", cause)
+	err.Stream, err.Positions = e.Stream, []firn.Position{e.Position}
+	return err
 }
 
-// mayHaveMetDeepJSON reports whether hiding such values may avoid an error. SQLite has no code for it.
-func (r *run) mayHaveMetDeepJSON(err error) bool {
-	return r.mayBeDeep && !r.hidesDeep && (errors.Is(err, errStack) || errors.Is(err, sqlite3.ERROR) && strings.Contains(err.Error(), "JSON"))
+func (r *run) noteDepth(e *firn.Event, column, value string) {
+	mayBeDeep := len(value) > 2*jsonDepthMax && strings.Count(value, "[")+strings.Count(value, "{") > jsonDepthMax
+	if mayBeDeep && jsonDepth(value) > jsonDepthMax {
+		r.deepColumn, r.deepEvent = column, fmt.Sprintf("revision %d of %s", e.Revision, e.Stream)
+	}
+}
+
+// explainDeepJSON names the event on which a JSON function may have failed. SQLite has no code for that.
+func (r *run) explainDeepJSON(err error) error {
+	isAboutJSON := errors.Is(err, sqlite3.ERROR) && strings.Contains(err.Error(), "JSON")
+	if r.deepEvent == "" || !isAboutJSON && !errors.Is(err, errStack) {
+		return err
+	}
+	return firn.Errorf(firn.ErrInvalid, "%.100s: the %s of %s is nested more than %d levels deep, which JSON functions cannot read; to leave such events out, begin the WHERE with json_valid(%[2]s) IS NOT false",
+		messageOf(err), r.deepColumn, r.deepEvent, jsonDepthMax)
 }
 
 // jsonDepth returns the levels of a valid JSON value.

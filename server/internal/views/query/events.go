@@ -46,7 +46,9 @@ const (
 	usesCategory
 	usesType
 	usesUpcast // a column that upcasters can change
-	mayMerge   // the last argument is that of the table; see eventcounts.go
+	mayMerge   // the argument after the conditions is that of the table; see eventcounts.go
+	skipsFaults
+	wantsFaults
 )
 
 var columnsOfFlags = map[int]uint64{
@@ -93,10 +95,19 @@ func (eventsVTab) BestIndex(index *sqlite3.IndexInfo) error {
 			rows *= share
 		}
 	}
+	args := (len(index.IdxStr) - len(planPrefix)) / 2
 	for i, c := range index.Constraint {
 		if c.Column == boundsColumn && c.Usable && index.IdxNum&mayMerge == 0 {
-			index.ConstraintUsage[i].ArgvIndex = (len(index.IdxStr)-len(planPrefix))/2 + 1
+			args++
+			index.ConstraintUsage[i].ArgvIndex = args
 			index.IdxNum |= mayMerge
+		}
+	}
+	for i, c := range index.Constraint {
+		if flag := faultFlag(c); flag != 0 { // only for an argument does SQLite check that an outer join allows it
+			args++
+			index.ConstraintUsage[i].ArgvIndex = args
+			index.IdxNum, rows = index.IdxNum|flag, rows*0.75
 		}
 	}
 	for flag, columns := range columnsOfFlags {
@@ -128,6 +139,7 @@ const lateReadsMax = 100
 type eventsCursor struct {
 	run *run
 	selection
+	flags    int
 	argument int64 // of the table; -1: none
 	next     func() (*eventRow, error, bool)
 	stop     func() // nil: there is no further row
@@ -146,22 +158,22 @@ func (c *eventsCursor) Filter(flags int, plan string, args ...sqlite3.Value) err
 	c.end()
 	isFirst := !c.run.events
 	if c.run.events = true; isFirst && c.run.usesOldUpcasters() {
-		return c.fail(errNotReady)
+		return c.run.failScan(errNotReady)
 	}
 	c.selection = selection{positions: span{1, int64(c.run.at)}, revision: span{0, everything.to}, micros: everything}
 	plan = plan[len(planPrefix):]
-	c.argument = -1
-	if last := len(args) - 1; flags&mayMerge != 0 {
-		c.argument, args = args[last].Int64(), args[:last]
+	c.flags, c.argument = flags, -1
+	if flags&mayMerge != 0 {
+		c.argument = args[len(plan)/2].Int64()
 	}
-	for i, arg := range args {
+	for i, arg := range args[:len(plan)/2] {
 		c.add(int(plan[2*i]-'a'), plan[2*i+1], arg)
 	}
 	if c.isEmpty() {
 		return nil
 	}
 	if c.run.reads == readsMax {
-		return c.fail(firn.Errorf(firn.ErrTooLarge, "the query reads the table events in more than %d places at once; read it once in a WITH … AS MATERIALIZED", readsMax))
+		return c.run.failScan(firn.Errorf(firn.ErrTooLarge, "the query reads the table events in more than %d places at once; read it once in a WITH … AS MATERIALIZED", readsMax))
 	}
 	c.query = c.read(flags&backwards != 0)
 	c.query.Raw = flags&usesUpcast == 0
@@ -169,7 +181,7 @@ func (c *eventsCursor) Filter(flags int, plan string, args ...sqlite3.Value) err
 		c.run.lateReads++
 	}
 	if c.run.lateReads > lateReadsMax {
-		return c.fail(firn.ErrConflict)
+		return c.run.failScan(firn.ErrConflict)
 	}
 	c.run.reads++
 	// Rows can be merged only if each of the statement's bounds has come here, and was understood.
@@ -202,8 +214,11 @@ func (r *run) plainRows(s *selection) iter.Seq2[*eventRow, error] {
 
 func (c *eventsCursor) Next() error {
 	row, err, ok := c.next()
+	for ok && err == nil && row.Fault != nil && c.flags&skipsFaults != 0 {
+		row, err, ok = c.next()
+	}
 	if err != nil {
-		return c.fail(err)
+		return c.run.failScan(err)
 	}
 	c.row = row
 	if !ok {
@@ -212,9 +227,9 @@ func (c *eventsCursor) Next() error {
 	return nil
 }
 
-// fail keeps the error for the answer. SQLite gets only its text, and cannot mistake it for its own.
-func (c *eventsCursor) fail(err error) error {
-	c.run.fail(err)
+// failScan keeps the error for the answer. SQLite gets only its text, and cannot mistake it for its own.
+func (r *run) failScan(err error) error {
+	r.fail(err)
 	return errors.New(err.Error())
 }
 
@@ -225,7 +240,7 @@ func (c *eventsCursor) RowID() (int64, error) { return int64(c.row.Position), ni
 func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
 	switch {
 	case n == boundsColumn && c.argument < 0: // no row would match
-		return c.fail(firn.Errorf(firn.ErrInternal, "the query plan for this count has no bounds; use FROM events NOT INDEXED"))
+		return c.run.failScan(firn.Errorf(firn.ErrInternal, "the query plan for this count has no bounds; use FROM events NOT INDEXED"))
 	case n == boundsColumn:
 		ctx.ResultInt64(c.argument)
 		return nil
@@ -234,16 +249,20 @@ func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
 		return nil
 	}
 	column, e := &eventColumns[n], &c.row.Event
-	if e.Fault != nil {
-		c.run.warnOfUpcast(e, column.Name)
+	if e.Fault != nil && upcastColumns&(1<<n) != 0 && c.flags&wantsFaults == 0 {
+		if err := c.run.readAsStored(e); err != nil {
+			return c.run.failScan(err)
+		}
 	}
 	switch value := column.value(e).(type) {
 	case int64:
 		ctx.ResultInt64(value)
 	case string:
-		if column.Type != firn.JSONColumn || !c.run.hidesJSON(e, column.Name, value) {
-			ctx.ResultText(value)
+		if column.Type == firn.JSONColumn {
+			c.run.noteDepth(e, column.Name, value)
+			c.run.noteFields(e)
 		}
+		ctx.ResultText(value)
 	case []byte:
 		ctx.ResultBlob(value)
 	}

@@ -18,7 +18,7 @@ func (e *misspeltColumnError) Unwrap() error { return e.error }
 
 // columnLike returns the nearest column of the tables that the statement mentions, or "".
 func (r *run) columnLike(name string) string {
-	tables := []string{definition.EventsTable}
+	tables := r.builtInTables()
 	for _, t := range r.tables {
 		tables = append(tables, t.Name, t.Name+definition.HistorySuffix)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
@@ -32,6 +33,16 @@ type Caller interface {
 
 	// Count counts the events that Read would yield, and perhaps some of other types.
 	Count(ctx context.Context, at engine.Sight, q engine.CountQuery) iter.Seq2[engine.Count, error]
+
+	// Absence says why the definitions rule out a field in the events of a type; nil if they do not.
+	// Without categories, it is about all that the caller may read.
+	Absence(e *engine.Engine, categories []string, typ string, path []string) *namecheck.Absence
+
+	// Schedules yields what the caller may see of [engine.Sight.PendingSchedules], with today's types.
+	Schedules(ctx context.Context, sight engine.Sight, at firn.Position, withTypes bool) iter.Seq2[firn.ScheduleInfo, error]
+
+	// Parked yields the parked events of all groups that the caller may see, with today's types.
+	Parked(ctx context.Context, e *engine.Engine) iter.Seq2[ParkedEvent, error]
 }
 
 // firstBuildWait is how long a query waits for a view that was never built, so that a small one
@@ -64,6 +75,8 @@ type run struct {
 	places    int  // the most that those have
 
 	eventFaults
+	lists  listScans
+	absent []absentField
 	planHints
 	pastBlobs   schema.BlobAccess
 	warnings    []firn.SQLWarning
@@ -162,11 +175,9 @@ func (x *Executor) attempt(ctx context.Context, first *run, read func(context.Co
 			first.restarts++
 		case errors.Is(r.failure, errNeedsOtherPlan):
 			first.planHints, r.failure, err = r.planHints, nil, ctx.Err()
-		case r.mayHaveMetDeepJSON(err):
-			first.hidesDeep, err = true, ctx.Err()
 		}
 	}
-	return result, r, cmp.Or(r.failure, err)
+	return result, r, cmp.Or(r.failure, r.explainDeepJSON(err))
 }
 
 // isLocal reports whether an answer need not have all that the cluster has committed.
@@ -261,6 +272,7 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 			r.warn(w)
 		}
 		r.store = e.Sight(now)
+		r.findAbsentFields()
 		result, err = r.collect(stmt)
 	}
 	r.finish(stmt)
@@ -271,6 +283,9 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		return result, err
 	}
 	if err := r.checkTextOrder(reader); err != nil {
+		return result, err
+	}
+	if err := r.checkAbsentFields(); err != nil {
 		return result, err
 	}
 	result.Position = r.at

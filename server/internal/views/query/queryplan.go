@@ -14,6 +14,7 @@ import (
 // The steps of EXPLAIN QUERY PLAN that read events, and the names in those that read a view.
 var (
 	eventsStep = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX (\w+):` + planPrefix + `((?:[a-f][=<>])*)(.*)$`)
+	listStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + listPlanPrefix + `(\w+):((?:[a-z]=)*)(.*)$`)
 	pastStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + pastPlanPrefix + `((?:[a-c][=<>+-])*)(.*)$`)
 	partStep   = regexp.MustCompile(`^SCAN (.*) VIRTUAL TABLE INDEX \w+:` + permittedPlanPrefix + `\w+:([=<>+-]*):(\d*):(.*)$`)
 	searchStep = regexp.MustCompile(`^SCAN (\S*` + schema.TablePrefix + `\w+_search) VIRTUAL TABLE INDEX .*$`)
@@ -39,6 +40,10 @@ func (r *run) translateStep(step string) string {
 			m[1] += " USING COUNTS"
 		}
 		return virtualStep(slices.Delete(m, 2, 3), func(column byte) string { return eventColumns[column].Name })
+	}
+	if m := listStep.FindStringSubmatch(step); m != nil {
+		columns := listTables[m[2]].columns
+		return virtualStep(slices.Delete(m, 2, 3), func(column byte) string { return columns[column].Name })
 	}
 	if m := pastStep.FindStringSubmatch(step); m != nil {
 		step = virtualStep(m, func(column byte) string { return pastColumnNames[column] })

@@ -71,10 +71,11 @@ func (r *reader) open(files *schema.Files) (err error) {
 	for limit, value := range sqliteLimits {
 		r.Limit(limit, value)
 	}
-	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.SetAuthorizer(r.recordAndAuthorize))
+	err = errors.Join(r.registerFunctions(), r.registerEvents(), r.registerLists(), r.SetAuthorizer(r.recordAndAuthorize))
 	if err == nil { // a virtual table declares itself when it is first used, which a user's statement may not
 		err = r.Exec(`PRAGMA cache_size = -8192; PRAGMA busy_timeout = 1000; PRAGMA temp_store = FILE;
-			SELECT 1 FROM events, json_each('1'), json_tree('1'), jsonb_each('1'), jsonb_tree('1'), generate_series(1, 1) WHERE 0`)
+			SELECT 1 FROM events, schedules, scheduled_events, parked_events,
+				json_each('1'), json_tree('1'), jsonb_each('1'), jsonb_tree('1'), generate_series(1, 1) WHERE 0`)
 	}
 	return err
 }
@@ -172,7 +173,10 @@ func (r *reader) define(name, selects string) error {
 		return nil
 	}
 	r.statements.clear()
-	sql := "DROP VIEW IF EXISTS temp." + schema.Quoted(name)
+	sql := ""
+	if r.defined[name] != "" { // otherwise the name may mean one of listTables
+		sql = "DROP VIEW temp." + schema.Quoted(name)
+	}
 	if selects != "" {
 		sql += fmt.Sprintf("; CREATE TEMP VIEW %s AS %s", schema.Quoted(name), selects)
 	}

@@ -181,7 +181,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	}
 	t := r.viewOf(name)
 	if t == nil {
-		return nil
+		return describeList(name)
 	}
 	d.Columns = make([]sqlrewrite.Column, 0, len(t.Columns)+4)
 	add("_key", firn.TextColumn)

@@ -19,7 +19,7 @@ type basis struct {
 }
 
 func newBasis(r *run) *basis {
-	return &basis{catalog: r.catalog, tables: r.tables, at: r.at, events: r.events, clock: r.clock, made: time.Now()}
+	return &basis{catalog: r.catalog, tables: r.tables, at: r.at, events: r.events || len(r.lists.begun) > 0, clock: r.clock, made: time.Now()}
 }
 
 // outdated reports whether another run may give another answer.

@@ -57,6 +57,7 @@ type Result struct {
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Warnings      []firn.SQLWarning
 	OrderedAsText []TextOrder
+	DataReads     []DataRead
 	DeclaredTypes []string // for the caller to fill in, if HidesTypes
 	Reusable      bool     // for all arguments of the same [Shape]. Warnings depend on their values
 }
@@ -116,6 +117,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 			result.OrderedAsText, seen[c] = append(result.OrderedAsText, c), true
 		}
 	}
+	result.DataReads = r.dataReads
 	withFraction := r.keepFractions()
 	r.edits = slices.DeleteFunc(r.edits, func(e edit) bool { return e.dropped != nil && *e.dropped })
 	r.keepNames()
@@ -143,6 +145,7 @@ type rewriter struct {
 	arguments  map[int]value       // by the number of their parameter
 	sortPlaces map[ast.Node]int    // their numbers, from 1
 	moves      moves
+	dataReads  []DataRead
 	tokens     []token.Token // nil until they are needed
 	steps      int           // that are left
 	depth      int

@@ -120,6 +120,7 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 	}
 	p.keys = r.keysOf(&p, groups)
 	r.mergeRows(&p, perGroup)
+	r.noteDataReads(q, s)
 	return p
 }
 
