@@ -2,14 +2,17 @@ package schedules
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/encoding/codec"
 )
 
-// pendingKeyBytesMax bounds the memory of a [Pending].
-const pendingKeyBytesMax = 64 << 20
+// The memory of a [Pending], and what a key takes beside its text.
+const (
+	pendingKeyBytesMax = 128 << 20
+	pendingKeyBytes    = 16
+)
 
 // Pending lists the schedules that were pending at a position, as they were then. It takes the keys
 // from one reader, and undoes later changes key by key. So its pages agree with each other, and with
@@ -17,7 +20,7 @@ const pendingKeyBytesMax = 64 << 20
 type Pending struct {
 	at         firn.Position
 	withWrites bool
-	keys       codec.Reader // the stored keys that are left
+	keys       []string // the stored ones that are left; sorted, which makes their seeks short
 
 	// A move can be undone only with its id, which is that of its event. For the next key, the
 	// caller must add the id of the event at Needs to Moves.
@@ -28,13 +31,16 @@ type Pending struct {
 // Pending begins a list. Its cost grows with the schedules that have ended since the position.
 func (r *Reader) Pending(at firn.Position, withWrites bool) (*Pending, error) {
 	p := &Pending{at: at, withWrites: withWrites, Moves: map[firn.Position]firn.ID{}}
+	bytes := 0
 	for state := firn.SchedulePending; state <= firn.ScheduleFailed; state++ {
 		from := orderKey(state, uint64(at)+1, "")
 		if state == firn.SchedulePending {
 			from = orderPrefix(state)
 		}
 		_, err := r.scan(from, orderPrefix(state+1), func(key, _ []byte) error {
-			if p.keys.Rest = codec.AppendBytes(p.keys.Rest, key[min(orderBytes, len(key)):]); len(p.keys.Rest) > pendingKeyBytesMax {
+			key = key[min(orderBytes, len(key)):]
+			p.keys = append(p.keys, string(key))
+			if bytes += pendingKeyBytes + len(key); bytes > pendingKeyBytesMax {
 				return firn.Errorf(firn.ErrTooLarge, "the keys of the pending schedules exceed the %d MiB that a query can hold; use firn schedule list", pendingKeyBytesMax>>20)
 			}
 			return nil
@@ -43,24 +49,31 @@ func (r *Reader) Pending(at firn.Position, withWrites bool) (*Pending, error) {
 			return nil, err
 		}
 	}
+	slices.Sort(p.keys)
 	return p, nil
 }
 
 // More reports whether there is another page.
-func (p *Pending) More() bool { return len(p.keys.Rest) > 0 }
+func (p *Pending) More() bool { return len(p.keys) > 0 }
 
 // Next returns the next page, which may be empty.
-func (p *Pending) Next(r *Reader) (page []firn.ScheduleInfo, _ error) {
+func (p *Pending) Next(r *Reader) (page []firn.ScheduleInfo, err error) {
+	var found []*Schedule
 	p.Needs = 0
 	for n := 0; n < pageKeys && p.More(); n++ {
-		rest := p.keys
-		s, err := p.load(r, string(rest.Bytes()))
-		if err != nil || p.Needs > 0 {
-			return page, err
+		s, err := p.load(r, p.keys[0])
+		if err != nil {
+			return nil, err
 		}
-		if p.keys = rest; s == nil {
-			continue
+		if p.Needs > 0 {
+			break
 		}
+		if p.keys = p.keys[1:]; s != nil {
+			found = append(found, s)
+		}
+	}
+	slices.SortFunc(found, func(a, b *Schedule) int { return cmp.Compare(a.Set, b.Set) }) // as their writes are
+	for _, s := range found {
 		info := s.info()
 		if p.withWrites {
 			if info.Writes, err = r.writesWithoutData(s); err != nil {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"slices"
@@ -44,7 +45,7 @@ func (c sqlCaller) Parked(ctx context.Context, e *engine.Engine) iter.Seq2[query
 			if err == nil && (c.who == nil || c.who.seesGroup(&g)) {
 				err = group.EachParked(e, g.Name, 0, func(a *command.Aside) bool {
 					parked, schema, err := group.ParkedAlone(ctx, e, a, c.s.options.Now())
-					if err != nil || c.who == nil || c.who.seesParked(&parked) {
+					if err = cmp.Or(err, ctx.Err()); err != nil || c.who == nil || c.who.seesParked(&parked) {
 						parked.Type = upcasters.Names(parked.Stream, parked.Type, schema)[0]
 						more = yield(query.ParkedEvent{Group: g.Name, ParkedEvent: parked}, err) && err == nil
 					}

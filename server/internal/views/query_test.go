@@ -57,7 +57,7 @@ func TestErrorsNameTheirPlace(t *testing.T) {
 	n.refuses(`SELECT e.steam FROM events e`, firn.ErrInvalid, "did you mean stream?")
 	n.refuses(`SELECT * FROM`, firn.ErrInvalid, "ends too early", "column 14")
 	n.refuses(`SELECT 'a`, firn.ErrInvalid, "column 8")
-	n.refuses(`SELECT * FROM sale`, firn.ErrNotFound, `"sale"`, "events, sales")
+	n.refuses(`SELECT * FROM sale`, firn.ErrNotFound, `"sale"`, "events, ", ", sales")
 	n.refuses(`SELECT json('{')`, firn.ErrInvalid, "malformed JSON")
 	n.refuses(`SELECT 1 LIMIT 'a'`, firn.ErrInvalid, "mismatch")
 	n.refuses(" -- nothing", firn.ErrInvalid, "empty")

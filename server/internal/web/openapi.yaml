@@ -1033,7 +1033,7 @@ paths:
       operationId: querySql
       tags: [views]
       summary: Run one SELECT statement, now or as of a point in time
-      description: The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Queries are read-only and run on any node.
+      description: The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, events, schedules, scheduled_events and parked_events. Queries are read-only and run on any node.
       parameters:
         - {$ref: "#/components/parameters/query-timeout"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SQLRequest"}}}}

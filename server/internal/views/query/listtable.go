@@ -19,9 +19,9 @@ import (
 
 // listTable is a virtual table over a list that can only be read from its start.
 //
-// The first scan of a statement reads the list as it goes. A second one means a join, for which SQLite
-// makes no index on a virtual table. So it copies the columns that it uses into a hash table, by those
-// that it looks up. SQLite checks all conditions again, so a scan may return more than they select.
+// SQLite makes no index on a virtual table, and a join would read the list once for each row. So a scan
+// that looks up values, or is not the first, copies the columns that it uses into a hash table. SQLite
+// checks all conditions again, so a scan may return more than they select.
 type listTable struct {
 	columns []definition.Column
 	keys    [][]string // see [sqlrewrite.Table]
@@ -124,7 +124,7 @@ func (t listVTab) Open() (sqlite3.VTabCursor, error) {
 type listCursor struct {
 	listVTab
 	run    *run
-	next   func() (listRow, error, bool) // of the first scan; nil: it reads a copy
+	next   func() (listRow, error, bool) // nil: it reads a copy
 	stop   func()
 	copied codec.Reader // the rows that are left
 	row    listRow      // nil: there is no further one
@@ -139,10 +139,6 @@ func (c *listCursor) Filter(used int, plan string, args ...sqlite3.Value) error 
 		return r.failScan(r.errNoTable(c.name))
 	case !r.At.IsZero() && r.At.Kind() != firn.PointEnd:
 		return r.failScan(firn.Errorf(firn.ErrInvalid, "the table %s keeps no history, so it cannot be queried as of %v; omit at", c.name, r.At))
-	case !slices.Contains(r.lists.begun, c.listTable):
-		r.lists.begun = append(r.lists.begun, c.listTable)
-		c.next, c.stop = iter.Pull2(c.rows(r))
-		return c.Next()
 	case slices.ContainsFunc(args, func(arg sqlite3.Value) bool { return arg.Type() == sqlite3.NULL }):
 		return nil
 	}
@@ -151,11 +147,21 @@ func (c *listCursor) Filter(used int, plan string, args ...sqlite3.Value) error 
 	if !ok {
 		p.lookup = ""
 	}
-	copied, err := r.copyList(p)
-	if err != nil {
-		return r.failScan(err)
+	isFirst := !slices.Contains(r.lists.begun, c.listTable)
+	if isFirst {
+		r.lists.begun = append(r.lists.begun, c.listTable)
 	}
-	c.copied.Rest = copied[string(key)]
+	if !isFirst || p.lookup != "" {
+		copied, err := r.copyList(p)
+		switch {
+		case err == nil:
+			c.copied.Rest = copied[string(key)]
+			return c.Next()
+		case !isFirst || !errors.Is(err, firn.ErrTooLarge): // it may be the only scan, which needs no copy
+			return r.failScan(err)
+		}
+	}
+	c.next, c.stop = iter.Pull2(c.rows(r))
 	return c.Next()
 }
 
@@ -183,7 +189,7 @@ func (r *run) copyList(p listPlan) (map[string][]byte, error) {
 	if copied := r.lists.copies[p]; copied != nil {
 		return copied, nil
 	}
-	copied := map[string][]byte{}
+	copied, bytes := map[string][]byte{}, r.lists.bytes
 	for row, err := range p.table.rows(r) {
 		if err != nil {
 			return nil, err
@@ -193,8 +199,8 @@ func (r *run) copyList(p listPlan) (map[string][]byte, error) {
 			key = codec.AppendBytes(key, row[p.lookup[i]-'a'])
 		}
 		rows, known := copied[string(key)]
-		if r.lists.bytes -= len(rows); !known {
-			r.lists.bytes += listEntryBytes + len(key)
+		if bytes -= len(rows); !known {
+			bytes += listEntryBytes + len(key)
 		}
 		for i, value := range row {
 			if p.used&(1<<i) == 0 {
@@ -203,14 +209,14 @@ func (r *run) copyList(p listPlan) (map[string][]byte, error) {
 			rows = codec.AppendBytes(rows, value)
 		}
 		copied[string(key)] = rows
-		if r.lists.bytes += len(rows); r.lists.bytes > queryMemoryBytes {
+		if bytes += len(rows); bytes > queryMemoryBytes {
 			return nil, firn.Errorf(firn.ErrTooLarge, "joining the schedules or parked events needs more than %d MiB of memory; select fewer of their columns, or use IN (SELECT …)", queryMemoryBytes>>20)
 		}
 	}
 	if r.lists.copies == nil {
 		r.lists.copies = map[listPlan]map[string][]byte{}
 	}
-	r.lists.copies[p] = copied
+	r.lists.copies[p], r.lists.bytes = copied, bytes
 	return copied, nil
 }
 

@@ -16,8 +16,8 @@ import (
 
 // Run one SELECT statement, now or as of a point in time.
 //
-// The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Queries are
-// read-only and run on any node.
+// The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, events, schedules,
+// scheduled_events and parked_events. Queries are read-only and run on any node.
 //
 // OpenAPI: {operationId: querySql,
 // body: SQLRequest}
