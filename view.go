@@ -14,7 +14,7 @@ import (
 // now. Only limits on age and count may take effect later, within ten seconds.
 type Views interface {
 	// SQL answers one SELECT, in SQLite's dialect. Its tables are the views, NAME_history
-	// for each view, and events.
+	// for each view, events, schedules, scheduled_events and parked_events.
 	//
 	// Errors: ErrInvalid for a fault in the statement, with its place; ErrNotFound for an
 	// unknown table; ErrForbidden; ErrTooLarge and ErrTimeout, which name the limit;

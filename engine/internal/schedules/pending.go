@@ -114,8 +114,11 @@ func (p *Pending) undo(r *Reader, s *Schedule) error {
 		p.Needs = changed
 	default:
 		move, err := load(r, receiptKey(id), readReceipt)
+		if err != nil {
+			return err
+		}
 		if move == nil || move.Moved == 0 {
-			return cmp.Or(err, missing(s.Key, receiptKey(id)))
+			return missing(s.Key, receiptKey(id))
 		}
 		s.Moved, s.Due = move.Moved, move.Due
 	}
