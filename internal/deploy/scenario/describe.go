@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
@@ -48,6 +49,13 @@ func describe(ctx context.Context, db *server.Embedded, q *namedquery.Query, vie
 	result, err := db.SQL(ctx, q.Sample("text"))
 	if errors.Is(err, firn.ErrInvalid) { // a text may have to be a zone or a JSON path
 		result, err = db.SQL(ctx, q.Sample(nil))
+	}
+	if errors.Is(err, firn.ErrInvalid) { // on an empty store, it may divide by a count of zero
+		idle := q.Sample("text")
+		idle.SQL = "SELECT * FROM (" + strings.TrimRight(idle.SQL, "; \t\r\n") + "\n) LIMIT 0"
+		if described, idleErr := db.SQL(ctx, idle); idleErr == nil {
+			result, err = described, nil
+		}
 	}
 	if err != nil {
 		return err

@@ -105,8 +105,7 @@ func TestKeysSortAsTheirNumbers(t *testing.T) {
 			}
 		}
 		a, b := x.AppendKey(nil), y.AppendKey(nil)
-		isBounded := bytes.Compare(InfiniteKey(-1), a) < 0 && bytes.Compare(a, InfiniteKey(1)) < 0
-		if want := ratOf(x).Cmp(ratOf(y)); bytes.Compare(a, b) != want || !isBounded {
+		if want := ratOf(x).Cmp(ratOf(y)); bytes.Compare(a, b) != want {
 			t.Fatalf("%v and %v have the keys %x and %x", ratOf(x), ratOf(y), a, b)
 		}
 		for _, key := range [][]byte{a, x.AppendUnorderedKey(nil)} {

@@ -1,7 +1,6 @@
 package decimal
 
 import (
-	"math"
 	"strconv"
 )
 
@@ -132,12 +131,4 @@ func cutDecimalKey(text []byte) (x Fraction, rest []byte, ok bool) {
 		units = -units
 	}
 	return Fraction{short: Number{units, exponent}}, rest, true
-}
-
-// InfiniteKey returns bytes that sort before or after every key, by the sign of f.
-func InfiniteKey(f float64) []byte {
-	if math.Signbit(f) {
-		return []byte{keyBit, keyBit}
-	}
-	return []byte{0xFF, 0xFE}
 }

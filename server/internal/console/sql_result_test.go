@@ -33,7 +33,7 @@ func testSorting(u user) {
 			"-1 9 10 9007199254740992 9007199254740993 NULL", "9007199254740993 9007199254740992 10 9 -1 NULL",
 		},
 		"('9'), ('b'), ('10'), (NULL), (11)": {"11 10 9 b NULL", "b 9 10 11 NULL"},
-		"(1e999), (0.25), (-1e999), (1e-7)":  {"-Infinity 1e-07 0.25 Infinity", "Infinity 0.25 1e-07 -Infinity"},
+		"(3), (0.25), (-3), (1e-7)":          {"-3 1e-07 0.25 3", "3 0.25 1e-07 -3"},
 	} {
 		u.get(sqlPage("VALUES "+values, "&sort=1")).has(want[0])
 		u.get(sqlPage("VALUES "+values, "&sort=-1")).has(want[1])
@@ -107,7 +107,6 @@ func testChart(u user) {
 		{"id, sum", "(7, 30), (2, 20), (9, 10)", "&kind=line", "line id sum -: 2=20 7=30 9=10"},
 		{"month, type, n", "('2025-01', 'a', 1), ('2025-02', 'a', 2), ('2025-01', 'b', 3)", "",
 			"line month n type: 2025-01=1,3 2025-02=2,"},
-		{"x, y", "(1e999, 1), (2, 1e999)", "", "line x y -: 2.0=Infinity"},
 	} {
 		page := u.get(sqlPage("WITH t("+c.columns+") AS (VALUES "+c.values+") SELECT * FROM t", "&show=chart", c.wish))
 		var chart struct {

@@ -275,6 +275,8 @@ func TestTypesOfDecimals(t *testing.T) {
 		"SELECT weight, ok FROM bills UNION SELECT net, net > 1 FROM bills ORDER BY 1":                                               "real boolean",
 		"SELECT max(net - 50, 0), min(net, 50), max(0, net - 50) FROM bills WHERE n = 2":                                             "decimal integer integer",
 		"SELECT 9007199254740993.0 - 9007199254740992.0 - 0.0, 9007199254740995.0 - 9007199254740993.0":                              "real real",
+		"SELECT 1234567890123.45 * 1000.001, '[12345678901234567000]'->>0, 1e20, 123456789012345678 / 7.0, 262.15 / 1024 / 1024":     "decimal decimal real decimal real",
+		"SELECT 5.000000000000000001 / 2, 1 / 3.0, sum(n) / 5, floor(sum(n) / 4), max(mixed->>'$' / 1) FROM bills":                   "decimal real real integer integer",
 		"SELECT net, CAST(n AS decimal) FROM bills WHERE 0 UNION SELECT 1, 2 WHERE 0":                                                "decimal decimal",
 	} {
 		var types []string

@@ -21,6 +21,7 @@ func TestFaultyDefinitions(t *testing.T) {
 		head + "columns: [a, b]":                           "columns must be a mapping",
 		head + "columns: {a: string}":                      `unknown type "string"`,
 		head + "columns: {a: text, A: text}":               "the same name in SQL",
+		head + "columns: {a: decimal(18)}":                 "one number from 0 to 9",
 		head + "columns: {_a: text}":                       "begins with '_'",
 		head + "columns: {a: text}\nindexes: [[a, b]]":     `an index refers to "b"`,
 		head + "columns: {a: text}\nhistory: no":           "it must be true, false, or a duration of",

@@ -19,7 +19,7 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 		for sql, want := range map[string]map[string]string{
 			"SELECT sum(data->>'a') FROM ":                                      {"rows": "[[-1e-18]]"},
 			"SELECT data->>'id' FROM ":                                          {"rows": `[[89014103211118510720],[89014103211118510722],["89014103211118510720"]]`},
-			"SELECT data->>'a' FROM ":                                           {"warning": "-5.000000000000000001 is rounded"},
+			"SELECT data->>'a' FROM ":                                           {"rows": "[[5],[-5.000000000000000001],[null]]"},
 			"SELECT count(DISTINCT data->>'id') FROM ":                          {"rows": "[[3]]"},
 			"SELECT count(DISTINCT CAST(data->>'id' AS text)) FROM ":            {"rows": "[[2]]"},
 			"SELECT sum(data->>'id' = '89014103211118510720') FROM ":            {"rows": "[[2]]"},
@@ -30,8 +30,6 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 			n.wantAnswer(firn.SQLQuery{SQL: sql + table}, want)
 		}
 	}
-	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT min(data->>'a') FROM events", FailOnWarning: true})
-	wantError(t, err, firn.ErrProgram, "-5.000000000000000001")
 }
 
 func TestLongNumbersAreComparedWithTextByAllDigits(t *testing.T) {

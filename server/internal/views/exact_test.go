@@ -267,7 +267,7 @@ func TestMeasurementsGiveNoWarning(t *testing.T) {
 	n.wantWarnings("SELECT sum(sum), avg(mean), max(moving) FROM v")
 }
 
-func TestLongFractionsInJSONAreExactOrWarn(t *testing.T) {
+func TestLongFractionsInJSONAreExact(t *testing.T) {
 	t.Parallel()
 	n, random := start(t), rand.New(rand.NewPCG(3, 4))
 	remainder := func(z, x, y *big.Rat) *big.Rat {
@@ -295,27 +295,11 @@ func TestLongFractionsInJSONAreExactOrWarn(t *testing.T) {
 				want := exact(new(big.Rat), &operands[0], &operands[1])
 				nearest, _ := want.Float64()
 				isQuotient := expression == "x / 2" || expression == "avg(v)"
-				if isRounded := result.Rows[0][0] == nearest && (isQuotient || len(result.Warnings) > 0); got.Cmp(want) != 0 && !isRounded {
-					t.Errorf("%s gives %v without a warning, want %s", statement, result.Rows[0], want.FloatString(30))
+				if isRounded := result.Rows[0][0] == nearest && isQuotient; got.Cmp(want) != 0 && !isRounded {
+					t.Errorf("%s gives %v, want %s", statement, result.Rows[0], want.FloatString(30))
 				}
 			}
 		}
-	}
-}
-
-func TestARoundedSumOfRealsFailsNoQuery(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	const from = " FROM json_each('[1.1234567890123457, 1000]')"
-	n.wantWarnings("SELECT sum(CAST(value AS real))" + from)
-	n.wantWarnings("SELECT sum(CAST(value AS decimal))" + from)
-	result := n.ask(firn.SQLQuery{SQL: "SELECT sum(value)" + from, FailOnWarning: true})
-	if len(result.Warnings) != 1 || result.Warnings[0].Kind != firn.WarnMeasurement {
-		t.Errorf("got %+v", result)
-	}
-	_, err := n.dialWith("boss").SQL(t.Context(), firn.SQLQuery{SQL: "SELECT sum(value), 1 / 0" + from, FailOnWarning: true})
-	if err == nil || !strings.Contains(err.Error(), "zero") || strings.Contains(err.Error(), "measurement") {
-		t.Errorf("the error must name only the warning that fails: %v", err)
 	}
 }
 

@@ -17,7 +17,7 @@ func TestListedFunctions(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	missing := slices.DeleteFunc(sqlfunc.Names(), func(name string) bool {
-		return slices.Contains([]string{"now", "local", "utc", "matches"}, name)
+		return slices.Contains([]string{"now", "local", "utc", "matches", "pg_input_is_valid"}, name)
 	})
 	for _, row := range plainSQLite(t, `SELECT name, type = 'w', max(narg, 2 * (narg < 0)) FROM pragma_function_list`) {
 		name, args := row[0].(string), strings.TrimSuffix(strings.Repeat("1,", int(row[2].(int64))), ",")

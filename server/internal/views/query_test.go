@@ -59,7 +59,7 @@ func TestErrorsNameTheirPlace(t *testing.T) {
 	n.refuses(`SELECT 'a`, firn.ErrInvalid, "column 8")
 	n.refuses(`SELECT * FROM sale`, firn.ErrNotFound, `"sale"`, "events, sales")
 	n.refuses(`SELECT json('{')`, firn.ErrInvalid, "malformed JSON")
-	n.refuses(`SELECT 1 LIMIT 'a'`, firn.ErrInvalid, "mismatch")
+	n.refuses(`SELECT 1 LIMIT 'a'`, firn.ErrInvalid, `"a" is not a valid number`)
 	n.refuses(" -- nothing", firn.ErrInvalid, "empty")
 	n.refuses("SELECT 1\x00; SELECT 2", firn.ErrInvalid, "NUL")
 }

@@ -58,6 +58,8 @@ func newColumn(name, typ string) (Column, error) {
 		return c, fmt.Errorf("the column %.64q needs a name of 1 to %d bytes without control characters", name, columnNameBytesMax)
 	case name[0] == '_':
 		return c, fmt.Errorf("the column %q begins with '_', which is reserved for Firn's own columns; copy the field to another name in a rule", name)
+	case sqlTypes[c.Type] == "" && strings.HasPrefix(typ, "decimal("):
+		return c, fmt.Errorf("the column %q has the type %.40q, but decimal(PLACES) takes one number from 0 to 9; it sets only the places that are always shown, and a plain decimal keeps all of up to %d digits", name, typ, decimal.LongDigits)
 	case sqlTypes[c.Type] == "" || c.Type == firn.BlobColumn:
 		return c, fmt.Errorf("the column %q has the unknown type %.40q; use text, integer, real, decimal, decimal(PLACES), boolean, time or json", name, typ)
 	}

@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -79,6 +78,9 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 			column.StaticType, column.Scale = types[i], r.rewritten.Scales[i]
 		}
 		column.Type = r.convert(result.Rows, i, c, numbers[i], scratch)
+		if column.StaticType == firn.RealColumn && column.Type == firn.DecimalColumn && !r.decimals {
+			column.StaticType = firn.DecimalColumn // or a file with a fixed schema would round it
+		}
 		result.Columns = append(result.Columns, column)
 	}
 	return result, nil
@@ -158,7 +160,7 @@ func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers s
 		fractions = definition.Column{Type: firn.DecimalColumn, Places: numbers.Places}
 	case numbers.Cast && !numbers.Real:
 		fractions = definition.Column{Type: firn.DecimalColumn, Places: max(numbers.Places, r.places)}
-	case r.decimals:
+	case r.decimals, slices.ContainsFunc(rows, func(row []any) bool { return r.needsDecimal(row[i], numbers) }):
 		fractions = definition.Column{Type: firn.DecimalColumn, Places: r.places}
 	}
 	if numbers.Decimal && declared.Type != firn.DecimalColumn {
@@ -172,16 +174,13 @@ func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers s
 			continue
 		}
 		for n, row := range rows {
-			if long, isLong := row[i].(decimal.Fraction); isLong && c.Type == firn.RealColumn {
-				r.checkReal(declared.Name, long, numbers)
-			}
 			row[i] = scratch[n]
 		}
 		return c.Type
 	}
 	for _, row := range rows {
 		_, isReal := row[i].(float64)
-		if long, isLong := row[i].(decimal.Fraction); isLong && long.Ends() || (isLong || isReal) && numbers.Cast {
+		if long, isLong := row[i].(decimal.Fraction); isLong && long.Ends() || (isLong || isReal) && numbers.Cast || r.needsDecimal(row[i], numbers) {
 			row[i] = cmp.Or(valueAs(definition.Column{Type: firn.DecimalColumn, Places: fractions.Places}, row[i]), row[i])
 		} else if isLong {
 			row[i] = long.Float()
@@ -190,21 +189,21 @@ func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers s
 	return ""
 }
 
-// checkReal warns, once, of a number that loses digits because its column is real. The warning fails a
-// query only if a long number was read: a sum of short measurements is seldom short itself.
-func (r *run) checkReal(column string, x decimal.Fraction, numbers sqlrewrite.Numbers) {
+// needsDecimal reports whether a real would lose digits of a value. A quotient of short numbers may
+// lose those beyond a real's, unless they are cents: else the type of an average would depend on its count.
+func (r *run) needsDecimal(value any, numbers sqlrewrite.Numbers) bool {
+	const centsMagnitudeMax = decimal.Digits - 2
+	if f, _ := value.(float64); math.Abs(f) >= 1<<53 && !numbers.Real && !numbers.Quotients {
+		_, isShort := decimal.Of(f) // else it is an id, say, whose digits only happen to identify a real
+		return !isShort && !needsExponent(f)
+	}
+	x, isLong := value.(decimal.Fraction)
+	if !isLong || numbers.Real {
+		return false
+	}
 	_, isHeld := x.AsFloat()
-	read := r.functions.FirstLong()
-	if r.roundsReals || isHeld || numbers.Real || !x.Ends() || numbers.Quotients && read == nil {
-		return
-	}
-	w := firn.SQLWarning{Kind: firn.WarnMeasurement, Message: fmt.Sprintf("the column %.64q is real, so %.110s is rounded to about 15 digits; "+
-		"write CAST(x AS decimal) or CAST(x AS text) to keep all digits, or CAST(x AS real) if rounding does no harm", column, sqlfunc.Digits(x))}
-	if r.roundsReals = true; read != nil {
-		w.Kind = firn.WarnPrecision
-		w.Message = fmt.Sprintf("the number %.60s has more digits than SQL can hold in a real, and %s", sqlfunc.Digits(*read), w.Message)
-	}
-	r.warn(w)
+	isExpected := x.Ends() && (!numbers.Quotients || r.functions.HasReadLong)
+	return !isHeld && (isExpected || x.Magnitude() > centsMagnitudeMax || x.Float() == 0)
 }
 
 // convertTo puts the values of a column into converted, and reports whether all fit.

@@ -65,15 +65,14 @@ type run struct {
 
 	eventFaults
 	planHints
-	pastBlobs   schema.BlobAccess
-	warnings    []firn.SQLWarning
-	functions   sqlfunc.Statement
-	reads       int // of events, in progress
-	lateReads   int // reads of several streams that began after a scavenge or an erasure
-	restarts    int // before this run
-	matchCalls  int
-	roundsReals bool  // and has said so
-	failure     error // of this package, which SQLite reports only as a code
+	pastBlobs  schema.BlobAccess
+	warnings   []firn.SQLWarning
+	functions  sqlfunc.Statement
+	reads      int // of events, in progress
+	lateReads  int // reads of several streams that began after a scavenge or an erasure
+	restarts   int // before this run
+	matchCalls int
+	failure    error // of this package, which SQLite reports only as a code
 }
 
 // table is a view that a statement may use.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -17,19 +16,19 @@ type Arithmetic uint8
 // The kinds of arithmetic.
 const (
 	// Real computes short numbers as decimals and others in binary, and gives the nearest real. Only
-	// a quotient of short numbers is long. Integers that overflow become reals, with a warning.
+	// a quotient of short numbers is long. Integers must not overflow.
 	Real Arithmetic = iota
 
-	// Exact warns of a result that needs more than [decimal.LongDigits].
+	// Exact fails for a result that needs more than [decimal.LongDigits].
 	Exact
 
-	// Quotients is [Exact] without that warning, since nobody expects all digits of a quotient.
+	// Quotients is [Exact], but rounds such a result, since nobody expects all digits of a quotient.
 	Quotients
 )
 
 // computingFunctions have a variant for each [Arithmetic].
 var computingFunctions = []string{
-	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivSum, DivFloored, Mod, Avg, Abs, Floor, Ceiling,
+	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivFloored, Mod, Avg, Abs, Floor, Ceiling,
 	"sum", "total", "mod", "pow", "power", "round", "trunc",
 }
 
@@ -50,37 +49,41 @@ type calculator struct {
 
 type computation func(c calculator, ctx sqlite3.Context, args []sqlite3.Value)
 
-var tooManyDigits = &cause{firn.WarnPrecision, "a number of about %v needs more than 100 digits or 400 places, so it is rounded; round its operands, or CAST measurements to real"}
-
-// placesMax is beyond the range of a real. A smaller number is 0, and one above that range is infinite.
+// placesMax is beyond the range of a real.
 const placesMax = 400
 
-// inRange returns a number that is not too small or too large, and whether it is still exact.
-func inRange(x decimal.Fraction) (_ number, exact bool) {
+// inRange reports whether a number is neither too small nor too large.
+func inRange(x decimal.Fraction) bool {
 	const realMagnitudeMax = 308
-	if !x.Within(-placesMax, realMagnitudeMax) {
-		if f := x.Float(); f == 0 || math.IsInf(f, 0) {
-			return realNumber(f), f != 0 || x.Sign() == 0
-		}
-	}
-	return number{typ: longType, long: x}, true
+	return x.Within(-placesMax, realMagnitudeMax) || isReal(x.Float(), x.Sign() == 0)
 }
+
+// isReal reports whether a float64 has neither overflowed nor underflowed, and is a number.
+func isReal(f float64, mayBeZero bool) bool {
+	return math.Abs(f) <= math.MaxFloat64 && (f != 0 || mayBeZero)
+}
+
+const outsideRange = " is out of range; use numbers from 1e-300 to 1e308 in size"
 
 // result sets what a function has computed.
 func (c calculator) result(ctx sqlite3.Context, x decimal.Fraction, exact bool) {
 	if c.arithmetic == Real {
-		ctx.ResultFloat(x.Float())
-		return
-	}
-	if f, isReal := x.AsFloat(); isReal && exact && math.Abs(f) < 1<<53 { // as most are
+		if f := x.Float(); isReal(f, x.Sign() == 0) {
+			ctx.ResultFloat(f)
+			return
+		}
+	} else if f, isHeld := x.AsFloat(); isHeld && exact && math.Abs(f) < 1<<53 { // as most are
 		ctx.ResultFloat(f)
 		return
 	}
-	n, stillExact := inRange(x)
-	if isRounded := !exact || !stillExact; isRounded && c.arithmetic == Exact && c.isNew(tooManyDigits) {
-		c.warn(tooManyDigits, x.Long().Shortened(decimal.Digits))
+	switch {
+	case c.arithmetic == Real || !inRange(x):
+		c.fail("the result %v"+outsideRange, x.Long().Shortened(decimal.Digits))
+	case !exact && c.arithmetic == Exact:
+		c.fail("a result of about %v needs more than %d digits; round its operands, or CAST measurements to real", x.Long().Shortened(decimal.Digits), decimal.LongDigits)
+	default:
+		c.resultNumber(ctx, number{typ: longType, long: x})
 	}
-	c.resultNumber(ctx, n)
 }
 
 // readFast reads an integer, a short real or a key. For other values its type is needsReading.
@@ -108,7 +111,7 @@ const needsReading sqlite3.Datatype = 0
 // exactly returns the value with which an operand counts, unless it is computed in binary.
 func (c calculator) exactly(n number) (_ decimal.Fraction, ok bool) {
 	switch {
-	case c.arithmetic != Real && n.isFinite(), n.typ == sqlite3.INTEGER:
+	case c.arithmetic != Real, n.typ == sqlite3.INTEGER:
 		return n.exact(), true
 	case n.typ == longType && !n.long.Ends():
 		return n.long, true

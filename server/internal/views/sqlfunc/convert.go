@@ -9,14 +9,12 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // The functions that convert text by its value. What they cannot convert stays as it is: with a
 // warning from To…, and without one from Try….
 const (
-	ToNumber   = "_firn_number"
 	TryNumber  = "_firn_try_number"
 	ToBoolean  = "_firn_boolean" // also converts numbers
 	TryBoolean = "_firn_try_boolean"
@@ -50,18 +48,9 @@ const LikeTime = "_firn_like_time"
 // SubDays subtracts Julian days. Each is a whole millisecond, which a real misses by microseconds.
 const SubDays = "_firn_sub_days"
 
-// The functions that are [ToNumber] inside a CAST.
-const (
-	ToDecimal = "_firn_decimal" // takes the number with which other text begins
-	ToReal    = "_firn_real"    // rounds without a warning
-	ToInteger = "_firn_integer" // warns of a number that is too large
-)
-
 var (
-	usedAsNumber  = &cause{firn.WarnType, "the text %s is not a valid number; write numbers like 1234.50, or filter out such rows"}
 	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, but is neither true nor false; compare it with a value, or filter out such rows"}
 	usedAsTime    = &cause{firn.WarnType, "the value %s is not a valid time; write times like 2026-03-01T14:30:00Z, convert seconds with datetime(x, 'unixepoch'), or filter out such rows"}
-	noInteger     = &cause{firn.WarnPrecision, "%v is too large for an integer, so CAST gives the nearest one; cast it to decimal, or to text"}
 )
 
 // IsNumber reports whether SQLite reads a whole text as a number.
@@ -129,43 +118,6 @@ func convertToNumber(otherwise *cause) scalar {
 			s.keep(ctx, args[0], otherwise)
 		}
 	}
-}
-
-func convertToDecimal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n, ok := s.read(args[0])
-	if !ok {
-		s.warnOf(usedAsNumber, args[0])
-		n = leadingNumber(args[0])
-	}
-	s.resultNumber(ctx, n)
-}
-
-func convertToReal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if n, isNumber := numberIn(args[0]); isNumber {
-		ctx.ResultFloat(n.real())
-	} else if typ := args[0].NumericType(); typ == sqlite3.TEXT || typ == sqlite3.BLOB {
-		s.keep(ctx, args[0], usedAsNumber)
-	} else {
-		ctx.ResultValue(args[0])
-	}
-}
-
-func convertToInteger(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n, ok := s.read(args[0])
-	switch {
-	case !ok:
-		s.keep(ctx, args[0], usedAsNumber)
-		return
-	case n.typ == sqlite3.NULL:
-		return
-	case n.isFinite():
-		if whole, fits := n.exact().Round(0, decimal.Truncate).AsInt(); fits {
-			ctx.ResultInt64(whole)
-			return
-		}
-	}
-	s.warn(noInteger, n)
-	ctx.ResultFloat(n.real())
 }
 
 func convertToBoolean(otherwise *cause) scalar {

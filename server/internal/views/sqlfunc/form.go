@@ -6,7 +6,6 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -65,12 +64,10 @@ func keyed(text []byte) (_ number, ok bool) {
 	if !isKey(text) {
 		return number{}, false
 	}
-	key := text[len(keyMark):]
-	x, rest, ok := decimal.CutKey(key)
+	x, rest, ok := decimal.CutKey(text[len(keyMark):])
 	switch {
 	case !ok:
-		sign := float64(key[0]) - 0xC0
-		return realNumber(math.Inf(int(sign))), bytes.Equal(key, decimal.InfiniteKey(sign))
+		return number{}, false
 	case len(rest) > 0:
 		n, isInteger := x.AsInt()
 		return integerNumber(n), isInteger && len(rest) == 1 && rest[0] == integerMark
@@ -103,8 +100,6 @@ func toKey(marksIntegers bool) scalar {
 		}
 		n, isNumber := numberIn(args[0])
 		switch {
-		case isNumber && !n.isFinite():
-			s.resultText(ctx, append(key, decimal.InfiniteKey(n.float)...))
 		case n.typ == sqlite3.INTEGER && marksIntegers:
 			s.resultText(ctx, append(n.exact().AppendKey(key), integerMark))
 		case isNumber:
@@ -159,32 +154,30 @@ func integerBound(x decimal.Fraction, args []sqlite3.Value) number {
 	return realNumber(math.Inf(x.Sign()))
 }
 
-// Scaled(x, places, isDecimal) is x × 10^places as an integer, so that SQLite computes the bounds of a
-// RANGE frame exactly. Where it is none, it is a real, with a warning.
+// Scaled(x, places, areWhole) is x × 10^places, so that SQLite computes the bounds of a RANGE frame
+// exactly. If the frame's distances are whole, it may have six more places. Each millionth then becomes
+// 2^-20, which keeps the order, and to which binary arithmetic adds whole numbers exactly.
 const Scaled = "_firn_scaled"
 
-const roundedInRange = "RANGE computes its bounds from %v in binary, and may miss rows exactly at a bound; "
-
-var (
-	decimalInRange = &cause{firn.WarnPrecision, roundedInRange + "order by a decimal with fewer digits, as in round(x, 2)"}
-	realInRange    = &cause{firn.WarnMeasurement, roundedInRange + "write CAST(x AS numeric(18, 2)), or CAST(x AS real) if that does no harm"}
-)
-
 func scaled(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n, isNumber := numberIn(args[0])
-	if !isNumber || !n.isFinite() {
-		ctx.ResultValue(args[0])
+	const million, steps, wholeMax = 1_000_000, 1 << 20, 1 << 32
+	n := s.operand(args[0])
+	if n.typ == sqlite3.NULL {
 		return
 	}
-	x, _ := n.exact().Mul(decimal.FractionOfNumber(decimal.Number{Units: 1, Exponent: args[1].Int()}))
-	if units, fits := x.AsInt(); fits {
+	times := func(exponent int) (int64, bool) {
+		x, _ := n.exact().Mul(decimal.FractionOfNumber(decimal.Number{Units: 1, Exponent: exponent}))
+		return x.AsInt()
+	}
+	if units, fits := times(args[1].Int()); fits {
 		ctx.ResultInt64(units)
 		return
 	}
-	if ctx.ResultFloat(x.Float()); args[2].Bool() {
-		s.warn(decimalInRange, n)
-	} else {
-		s.warn(realInRange, n)
+	millionths, fits := times(args[1].Int() + 6)
+	rest := (millionths%million + million) % million
+	whole := float64((millionths - rest) / million)
+	if ctx.ResultFloat(whole + float64(rest)/steps); !fits || !args[2].Bool() || math.Abs(whole) >= wholeMax {
+		s.fail("RANGE cannot compute exact bounds from %v; order by round(x, 6) and give the distance as a plain number, or order by CAST(x AS real)", n)
 	}
 }
 

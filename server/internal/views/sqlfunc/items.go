@@ -7,14 +7,12 @@ import (
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
 
 // json_each and json_tree round a long number, and have no column with its digits. So they get such a
 // number as a string that begins with itemMark, and their columns are read through these functions.
 const (
-	// Items(json, marks) has its long numbers as such strings. If marks is false, it only warns of one.
+	// Items(json, marks) has its long numbers as such strings. If marks is false, it fails for one.
 	Items = "_firn_items"
 
 	// Item(x) is the value that a column would have had.
@@ -25,8 +23,6 @@ const (
 )
 
 const itemMark = "\xff\xfe" // begins no UTF-8
-
-var roundedItem = &cause{firn.WarnPrecision, "the number %.60s is rounded by json_each; give it strict JSON as an argument, as in json_each(json(x)), and join it with ON"}
 
 func items(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if args[0].Type() != sqlite3.TEXT {
@@ -40,8 +36,7 @@ func items(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	case args[1].Bool() && json.Valid(text):
 		ctx.ResultRawText(marked)
 	default:
-		s.warn(roundedItem, first)
-		ctx.ResultValue(args[0])
+		s.fail("json_each would round the number %.60s; give it strict JSON as an argument, as in json_each(json(x)), and join it with ON", first)
 	}
 }
 
@@ -92,7 +87,7 @@ func markedNumeral(v sqlite3.Value) (numeral []byte, ok bool) {
 func item(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	v := args[0]
 	if numeral, ok := markedNumeral(v); ok {
-		s.resultNumber(ctx, s.numeral(numeral))
+		s.resultNumeral(ctx, numeral)
 		return
 	}
 	if v.Type() != sqlite3.TEXT || !bytes.Contains(v.RawText(), []byte(itemMark)) {
@@ -112,7 +107,7 @@ func itemType(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	switch numeral, ok := markedNumeral(args[1]); {
 	case !ok:
 		ctx.ResultValue(args[0])
-	case beginsWithReal(numeral):
+	case bytes.ContainsAny(numeral, ".eE"):
 		ctx.ResultText("real")
 	default:
 		ctx.ResultText("integer")

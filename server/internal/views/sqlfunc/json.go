@@ -17,6 +17,9 @@ const (
 	// JSONText is [JSONValue] for a value that becomes text. A number keeps the digits that it has in JSON.
 	JSONText = "_firn_json_text"
 
+	// JSONReal is [ToReal] of [JSONValue], in one call.
+	JSONReal = "_firn_json_real"
+
 	// JSONExtract is [JSONValue] for json_extract, whose arrays and objects remain JSON.
 	JSONExtract = "_firn_json_extract"
 )
@@ -36,7 +39,7 @@ func jsonValue(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	switch text := args[0].RawText(); {
-	case beginsWithReal(text) && !bytes.ContainsAny(text, "eE"):
+	case beginsWithDigit(withoutSign(text)) && bytes.IndexByte(text, '.') >= 0 && !bytes.ContainsAny(text, "eE"):
 		whole, fraction, _ := bytes.Cut(text, []byte("."))
 		places := max(1, len(bytes.TrimRight(fraction, "0"))) // SQLite writes 9.5 and 20.0
 		s.resultText(ctx, append(s.buffer[:0], text[:len(whole)+len(".")+places]...))
@@ -44,6 +47,15 @@ func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		s.resultText(ctx, append(s.buffer[:0], text...))
 	default:
 		s.resultJSON(ctx, text)
+	}
+}
+
+func jsonReal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	switch text := args[0].RawText(); string(text) {
+	case "", "null", "true", "false":
+		s.resultJSON(ctx, text)
+	default:
+		s.resultReal(ctx, bytes.Trim(text, `"`))
 	}
 }
 
@@ -104,10 +116,10 @@ func (s *Statement) resultJSONNumber(ctx sqlite3.Context, text []byte) {
 		}
 	}
 	if NeedsParsing(text) {
-		s.resultNumber(ctx, s.numeral(text))
+		s.resultNumeral(ctx, text)
 		return
 	}
-	f, _ := strconv.ParseFloat(string(text), 64) // out of range it is infinite, as in SQLite
+	f, _ := strconv.ParseFloat(string(text), 64)
 	ctx.ResultFloat(f)
 }
 

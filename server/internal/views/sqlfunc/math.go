@@ -5,7 +5,6 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -16,18 +15,6 @@ const (
 	Ceiling = "_firn_ceiling"
 )
 
-var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and returns NULL; filter out such rows"}
-
-// argument converts a value as SQLite's mathematical functions do. Text that is no number counts
-// as NULL, with a warning.
-func (s *Statement) argument(v sqlite3.Value) number {
-	n, isNumber := s.read(v)
-	if !isNumber {
-		s.warnNoNumber(v, "NULL")
-	}
-	return n
-}
-
 // resultRounded rounds to the places in the optional second argument.
 func (c calculator) resultRounded(ctx sqlite3.Context, n number, how decimal.Rounding, args []sqlite3.Value) {
 	places := integerNumber(0)
@@ -36,8 +23,6 @@ func (c calculator) resultRounded(ctx sqlite3.Context, n number, how decimal.Rou
 	}
 	switch {
 	case n.typ == sqlite3.NULL || places.typ == sqlite3.NULL:
-	case !n.isFinite():
-		ctx.ResultFloat(n.float)
 	case n.typ == sqlite3.INTEGER && places.sign() >= 0 && math.Abs(n.real()) >= 1<<53: // a real would lose digits
 		ctx.ResultInt64(n.integer)
 	default:
@@ -52,7 +37,7 @@ func round(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 // roundTowards makes floor, ceil and trunc. SQLite's trunc takes no places.
 func roundTowards(how decimal.Rounding) computation {
 	return func(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
-		if n := c.argument(args[0]); n.typ == sqlite3.INTEGER && len(args) == 1 {
+		if n := c.operand(args[0]); n.typ == sqlite3.INTEGER && len(args) == 1 {
 			ctx.ResultInt64(n.integer)
 		} else {
 			c.resultRounded(ctx, n, how, args)
@@ -69,14 +54,14 @@ func abs(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 }
 
 func mod(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
-	if a, b := c.argument(args[0]), c.argument(args[1]); a.typ != sqlite3.NULL && b.typ != sqlite3.NULL {
+	if a, b, ok := c.operands(args); ok {
 		decimalRemainder.compute(c, ctx, a, b)
 	}
 }
 
 func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
-	base, exponent := c.argument(args[0]), c.argument(args[1])
-	if base.typ == sqlite3.NULL || exponent.typ == sqlite3.NULL {
+	base, exponent, ok := c.operands(args)
+	if !ok {
 		return
 	}
 	if result, exact := c.exactPower(base, exponent); exact {
@@ -87,10 +72,9 @@ func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 	if rate, _ := base.long.Sub(integerNumber(1).exact()); math.Abs(rate.Float()) < 0.5 && rate.Sign() != 0 { // a real would lose its last digits
 		result = math.Exp(exponent.real() * math.Log1p(rate.Float()))
 	}
-	if math.IsNaN(result) {
-		c.warn(undefined, "a fractional power", base)
+	if ctx.ResultFloat(result); !isReal(result, base.sign() == 0) {
+		c.fail("pow(%v, %v)"+noResult, base, exponent)
 	}
-	ctx.ResultFloat(result)
 }
 
 // exactPower returns a whole power, unless it has too many digits.
@@ -109,35 +93,44 @@ func (c calculator) exactPower(base, exponent number) (_ decimal.Fraction, exact
 	return x, exact
 }
 
-// sqrt is exact for the square of a short decimal.
-func sqrt(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n := s.argument(args[0])
-	switch square, isDecimal := decimal.Of(n.real()); {
-	case n.typ == sqlite3.NULL:
-		return
-	case n.sign() < 0:
-		s.warn(undefined, "sqrt", n)
-		return
-	case isDecimal && square.Exponent%2 == 0:
-		if root := int64(math.Sqrt(float64(square.Units))); root*root == square.Units {
-			ctx.ResultFloat(decimal.Number{Units: root, Exponent: square.Exponent / 2}.Float())
-			return
-		}
-	}
-	ctx.ResultFloat(math.Sqrt(n.real()))
+const noResult = " is undefined, or out of range for a real; skip such values with WHERE or CASE"
+
+// partialFunctions replace those of SQLite that return NULL or infinity for some numbers.
+var partialFunctions = map[string]func(float64) float64{
+	"acos": math.Acos, "acosh": math.Acosh, "asin": math.Asin, "atanh": math.Atanh, "cosh": math.Cosh, "sinh": math.Sinh,
+	"exp": math.Exp, "ln": math.Log, "log": log10, "log10": log10, "log2": math.Log2, "sqrt": sqrt,
+	"degrees": func(f float64) float64 { return f * (180 / math.Pi) },
 }
 
-// logarithm makes ln or log10.
-func logarithm(f func(float64) float64) scalar {
+func partial(name string) scalar {
+	f := partialFunctions[name]
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		switch n := s.argument(args[0]); {
-		case n.typ == sqlite3.NULL:
-		case n.sign() <= 0:
-			s.warn(undefined, "the logarithm", n)
-		default:
-			ctx.ResultFloat(f(n.real()))
+		if n := s.operand(args[0]); n.typ != sqlite3.NULL {
+			result := f(n.real())
+			if ctx.ResultFloat(result); !isReal(n.real(), n.sign() == 0) || !isReal(result, name != "exp") {
+				s.fail("%s(%v)"+noResult, name, n)
+			}
 		}
 	}
+}
+
+func logToBase(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if base, n, ok := s.operands(args); ok {
+		result := math.Log(n.real()) / math.Log(base.real())
+		if ctx.ResultFloat(result); base.real() == 0 || !isReal(result, true) {
+			s.fail("log(%v, %v)"+noResult, base, n)
+		}
+	}
+}
+
+// sqrt is exact for the square of a short decimal.
+func sqrt(f float64) float64 {
+	if square, isDecimal := decimal.Of(f); isDecimal && f > 0 && square.Exponent%2 == 0 {
+		if root := int64(math.Sqrt(float64(square.Units))); root*root == square.Units {
+			return decimal.Number{Units: root, Exponent: square.Exponent / 2}.Float()
+		}
+	}
+	return math.Sqrt(f)
 }
 
 // log10 is exact for the powers of ten, for some of which math.Log10 is not.

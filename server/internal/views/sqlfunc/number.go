@@ -1,20 +1,13 @@
 package sqlfunc
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"strconv"
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
-)
-
-var (
-	textAsNumber = &cause{firn.WarnType, "the text %s is not a number, and is treated as %v; write numbers like 1234.50, or filter out such rows"}
-	timeAsNumber = &cause{firn.WarnType, "the time %s is not a number, and is treated as %v; use datetime(t, '+1 hour') to shift a time, or unixepoch(t) for its seconds"}
 )
 
 // number is a value as arithmetic sees it.
@@ -33,9 +26,7 @@ var null = number{typ: sqlite3.NULL}
 func integerNumber(n int64) number { return number{typ: sqlite3.INTEGER, integer: n} }
 func realNumber(f float64) number  { return number{typ: sqlite3.FLOAT, float: f} }
 
-func (n number) isFinite() bool { return !math.IsInf(n.float, 0) }
-
-// exact returns the value of a finite number.
+// exact returns the value of a number that is not NULL.
 func (n number) exact() decimal.Fraction {
 	switch n.typ {
 	case sqlite3.INTEGER:
@@ -62,13 +53,8 @@ func (n number) sign() int {
 }
 
 func (n number) compare(other number) int {
-	switch {
-	case n.typ == other.typ && n.typ != longType:
+	if n.typ == other.typ && n.typ != longType {
 		return cmp.Or(cmp.Compare(n.integer, other.integer), cmp.Compare(n.float, other.float))
-	case !n.isFinite():
-		return n.sign()
-	case !other.isFinite():
-		return -other.sign()
 	}
 	return n.exact().Cmp(other.exact())
 }
@@ -115,13 +101,15 @@ func (s *Statement) resultNumber(ctx sqlite3.Context, n number) {
 	}
 }
 
-// numberAs reads a value of a known type. It is NULL unless that is INTEGER or FLOAT.
+// numberAs reads a value of a known type. It is NULL unless that is INTEGER, or FLOAT and finite.
 func numberAs(typ sqlite3.Datatype, v sqlite3.Value) number {
 	switch typ {
 	case sqlite3.INTEGER:
 		return integerNumber(v.Int64())
 	case sqlite3.FLOAT:
-		return realNumber(v.Float())
+		if f := v.Float(); !math.IsInf(f, 0) {
+			return realNumber(f)
+		}
 	}
 	return null
 }
@@ -138,71 +126,50 @@ func numberIn(v sqlite3.Value) (n number, isNumber bool) {
 	return n, true
 }
 
-// read also converts text that spells a number. It reports false for other text and blobs, but not for NULL.
-func (s *Statement) read(v sqlite3.Value) (_ number, ok bool) {
+// read also converts text that spells a number. It reports false for other text, blobs and numbers
+// that are out of range, but not for NULL.
+func (s *Statement) read(v sqlite3.Value) (n number, ok bool) {
 	typ := v.Type()
 	if typ == sqlite3.TEXT {
 		text := v.RawText()
-		if n, ok := keyed(text); ok {
+		if n, ok = keyed(text); ok {
 			return n, true
 		}
 		if NeedsParsing(text) {
-			return s.numeral(text), true
+			return s.readNumeral(text)
 		}
 		typ = v.NumericType()
 	}
-	return numberAs(typ, v), typ != sqlite3.TEXT && typ != sqlite3.BLOB
+	n = numberAs(typ, v)
+	return n, n.typ == typ
 }
 
-// operand converts a value as SQLite's operators do. Text that is no number counts as the number
-// with which it begins, or as 0, with a warning.
+// operand reads a value that must be a number or NULL. After a failure it returns NULL.
 func (s *Statement) operand(v sqlite3.Value) number {
 	n, ok := s.read(v)
 	if !ok {
-		n = leadingNumber(v)
-		s.warnNoNumber(v, n)
+		s.failNoNumber(v.RawText())
+		return null
 	}
 	return n
 }
 
-func leadingNumber(v sqlite3.Value) number {
-	if f := v.Float(); math.Abs(f) >= 1<<63 || beginsWithReal(v.RawText()) {
-		return realNumber(f)
+func (s *Statement) failNoNumber(text []byte) {
+	const guard = "skip such rows with WHERE pg_input_is_valid(x, 'decimal')"
+	switch _, isTime := ParseTime(string(text)); {
+	case isTime:
+		s.fail("the time %.40q is not a number; use datetime(t, '+1 hour') to shift a time, or unixepoch(t) for its seconds", text)
+	case NeedsParsing(text):
+		s.fail("the number %.40s is out of range; use at most %d digits and a size from 1e-300 to 1e308, or "+guard, text, decimal.LongDigits)
+	default:
+		s.fail("the text %.40q is not a valid number; write numbers like 1234.50, or "+guard, text)
 	}
-	return integerNumber(v.Int64())
-}
-
-func (s *Statement) warnNoNumber(v sqlite3.Value, countsAs any) {
-	if !s.isNew(textAsNumber) || !s.isNew(timeAsNumber) {
-		return
-	}
-	if _, isTime := ParseTime(v.Text()); isTime {
-		s.warn(timeAsNumber, shown(v), countsAs)
-		return
-	}
-	s.warn(textAsNumber, shown(v), countsAs)
 }
 
 const (
 	spaces = " \t\n\v\f\r"
 	digits = "0123456789"
 )
-
-// beginsWithReal reports whether a text begins with a number that has a point or an exponent.
-func beginsWithReal(text []byte) bool {
-	text = withoutSign(bytes.TrimLeft(text, spaces))
-	rest := bytes.TrimLeft(text, digits)
-	hasDigits := len(rest) < len(text)
-	switch {
-	case len(rest) == 0:
-		return false
-	case rest[0] == '.':
-		return hasDigits || beginsWithDigit(rest[1:])
-	case rest[0] == 'e' || rest[0] == 'E':
-		return hasDigits && beginsWithDigit(withoutSign(rest[1:]))
-	}
-	return false
-}
 
 func withoutSign(text []byte) []byte {
 	if len(text) > 0 && (text[0] == '+' || text[0] == '-') {

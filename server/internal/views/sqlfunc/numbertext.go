@@ -35,7 +35,7 @@ func Digits(x decimal.Fraction) string {
 }
 
 func decimalText(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if n, isNumber := numberIn(args[0]); isNumber && n.isFinite() {
+	if n, isNumber := numberIn(args[0]); isNumber {
 		ctx.ResultText(WithPlaces(Digits(n.exact()), args[1].Int()))
 	} else {
 		ctx.ResultValue(args[0])
@@ -62,7 +62,7 @@ func quote(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	case v.Type() == sqlite3.NULL:
 		ctx.ResultText("NULL")
 	default:
-		ctx.ResultText(strings.Replace(v.Text(), "Inf", "9.0e+999", 1))
+		ctx.ResultText(v.Text())
 	}
 }
 

@@ -2,7 +2,9 @@ package sqlfunc
 
 import (
 	"bytes"
+	"errors"
 	"strconv"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -15,7 +17,16 @@ func NeedsParsing(text []byte) bool {
 		return false
 	}
 	text = bytes.Trim(text, spaces)
-	return IsNumber(string(text)) && !isInteger(text)
+	return isNumeral(string(text)) && !isInteger(text)
+}
+
+// isNumeral is [IsNumber], but also holds for a number that is too large for a real.
+func isNumeral(text string) bool {
+	if text = strings.Trim(text, spaces); strings.TrimLeft(text, digits+"+-.eE") != "" {
+		return false
+	}
+	_, err := strconv.ParseFloat(text, 64)
+	return !errors.Is(err, strconv.ErrSyntax)
 }
 
 func isInteger(text []byte) bool {
@@ -32,27 +43,43 @@ func IsLong(text []byte) bool {
 	if !NeedsParsing(text) {
 		return false
 	}
-	n, exact := parseNumeral(text)
-	return n.typ != sqlite3.FLOAT || !exact
+	n, _ := parseNumeral(text)
+	return n.typ != sqlite3.FLOAT
 }
 
-// parseNumeral reads a text for which [NeedsParsing] holds.
-func parseNumeral(text []byte) (_ number, exact bool) {
-	x, _ := decimal.ParseLong(string(bytes.Trim(text, spaces))) // an exponent that it cuts is out of range anyway
-	n, exact := inRange(decimal.FractionOfLong(x.Shortened(decimal.LongDigits)))
-	return n.shortened(), exact && x.Len() <= decimal.LongDigits
-}
-
-// numeral is parseNumeral with a warning.
-func (s *Statement) numeral(text []byte) number {
-	n, exact := parseNumeral(text)
-	if !exact && s.isNew(tooManyDigits) {
-		s.warn(tooManyDigits, string(text[:min(len(text), 20)]))
+// parseNumeral reads a text for which [NeedsParsing] holds. It is NULL if it is out of range, or too long.
+func parseNumeral(text []byte) (_ number, ok bool) {
+	long, _ := decimal.ParseLong(string(bytes.Trim(text, spaces))) // an exponent that it cuts is out of range anyway
+	if x := decimal.FractionOfLong(long); long.Len() <= decimal.LongDigits && inRange(x) {
+		return number{typ: longType, long: x}.shortened(), true
 	}
-	if n.typ == longType {
-		s.noteLong(n.long)
+	return null, false
+}
+
+// readNumeral is parseNumeral for a value of the statement.
+func (s *Statement) readNumeral(text []byte) (n number, ok bool) {
+	n, ok = parseNumeral(text)
+	s.HasReadLong = s.HasReadLong || n.typ == longType
+	return n, ok
+}
+
+// numeral is readNumeral for a text that must be a number.
+func (s *Statement) numeral(text []byte) number {
+	n, ok := s.readNumeral(text)
+	if !ok {
+		s.failNoNumber(text)
 	}
 	return n
+}
+
+// resultNumeral sets a number of JSON. One that is out of range remains text, so that it fails only
+// where it is used as a number.
+func (s *Statement) resultNumeral(ctx sqlite3.Context, text []byte) {
+	if n, ok := s.readNumeral(text); ok {
+		s.resultNumber(ctx, n)
+	} else {
+		ctx.ResultText(string(text))
+	}
 }
 
 // compareNumerals compares two numbers by all their digits.

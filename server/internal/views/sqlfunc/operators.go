@@ -5,12 +5,11 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
-// The functions that replace the operators + - * / and %. They differ from these in their
-// warnings, and in that decimals are exact.
+// The functions that replace the operators + - * / and %. Decimals are exact in them, and they fail
+// where SQLite would return NULL or a rounded number.
 const (
 	Add = "_firn_add"
 	Sub = "_firn_sub"
@@ -22,16 +21,8 @@ const (
 // The functions that replace / where both operands may be integers in a row, and yet be amounts.
 const (
 	DivDecimal = "_firn_div_decimal" // keeps the remainder
-	DivUntyped = "_firn_div_untyped" // warns if values from JSON or text lose one
-	DivSum     = "_firn_div_sum"     // warns if a sum of integers loses one
-	DivFloored = "_firn_div_floored" // likewise, but only if floor would round it the other way
-)
-
-var (
-	overflow       = &cause{firn.WarnPrecision, "%v %s %v is too large for an integer, so the result is a real of about 15 digits; CAST an operand to decimal"}
-	divisionByZero = &cause{firn.WarnStatement, "%v is divided by zero, which returns NULL; if that is intended, write nullif(divisor, 0)"}
-	lostRemainder  = &cause{firn.WarnType, "%v / %v drops the remainder, because these values from JSON or text are whole; write CAST(x AS decimal) to keep it, or CAST(x AS integer)"}
-	sumRemainder   = &cause{firn.WarnPrecision, "%v / %v drops the remainder, because a sum of integers is an integer; write CAST(sum(x) AS decimal) to keep it, or CAST(a / b AS integer) if that is meant"}
+	DivUntyped = "_firn_div_untyped" // likewise, but integers that leave none give an integer
+	DivFloored = "_firn_div_floored" // floor(a / b) of integers, as an integer
 )
 
 type operator struct {
@@ -49,6 +40,8 @@ var (
 	remainder      = &operator{"%", true, func(a, b int64) (int64, bool) { return a % b, true }, decimal.Fraction.Mod, math.Mod}
 	division       = &operator{"/", true, divideIntegers, decimal.Fraction.Quo, divideReals}
 
+	untypedDivision  = &operator{"/", true, divideEvenly, decimal.Fraction.Quo, divideReals}
+	flooredDivision  = &operator{"/", true, divideDown, decimal.Fraction.Quo, divideReals}
 	decimalDivision  = &operator{"/", true, nil, decimal.Fraction.Quo, divideReals}
 	decimalRemainder = &operator{"%", true, nil, decimal.Fraction.Mod, math.Mod}
 )
@@ -57,6 +50,18 @@ func addIntegers(a, b int64) (int64, bool)      { return a + b, (a+b > a) == (b 
 func subtractIntegers(a, b int64) (int64, bool) { return a - b, (a-b < a) == (b > 0) }
 func divideIntegers(a, b int64) (int64, bool)   { return a / b, a != math.MinInt64 || b != -1 }
 func divideReals(a, b float64) float64          { return a / b }
+
+func divideEvenly(a, b int64) (int64, bool) {
+	quotient, fits := divideIntegers(a, b)
+	return quotient, fits && a%b == 0
+}
+
+func divideDown(a, b int64) (int64, bool) {
+	if a%b != 0 && (a < 0) != (b < 0) {
+		return a/b - 1, true
+	}
+	return divideIntegers(a, b)
+}
 
 func multiplyIntegers(a, b int64) (int64, bool) {
 	if a == -1 {
@@ -70,8 +75,6 @@ func (s *Statement) operands(args []sqlite3.Value) (a, b number, ok bool) {
 	a, b = s.operand(args[0]), s.operand(args[1])
 	return a, b, a.typ != sqlite3.NULL && b.typ != sqlite3.NULL
 }
-
-func bothIntegers(a, b number) bool { return a.typ == sqlite3.INTEGER && b.typ == sqlite3.INTEGER }
 
 func (o *operator) call(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 	x, left := c.readFast(args[0])
@@ -94,28 +97,30 @@ func (o *operator) call(c calculator, ctx sqlite3.Context, args []sqlite3.Value)
 
 func (o *operator) compute(c calculator, ctx sqlite3.Context, a, b number) {
 	if o.divides && b.sign() == 0 {
-		c.warn(divisionByZero, a)
+		c.fail("division by zero in %v %s 0; to get NULL instead, write nullif(divisor, 0)", a, o.symbol)
 		return
 	}
-	if bothIntegers(a, b) && o.integers != nil {
+	if a.typ == sqlite3.INTEGER && b.typ == sqlite3.INTEGER && o.integers != nil {
 		if result, fits := o.integers(a.integer, b.integer); fits {
 			ctx.ResultInt64(result)
 			return
 		}
 		if c.arithmetic == Real {
-			c.warn(overflow, a, o.symbol, b)
-		} else if c.firstLong == nil {
-			result, _ := o.fractions(a.exact(), b.exact()) // it has at most 38 digits
-			c.noteLong(result)
+			c.fail("%v %s %v is out of range for an integer; CAST an operand to decimal", a, o.symbol, b)
+			return
 		}
 	}
 	x, isExact := c.exactly(a)
 	y, isAlso := c.exactly(b)
-	if !isExact || !isAlso || o.divides && y.Sign() == 0 {
-		ctx.ResultFloat(o.reals(a.real(), b.real()))
+	if isExact && isAlso && (!o.divides || y.Sign() != 0) {
+		o.computeExactly(c, ctx, x, y)
 		return
 	}
-	o.computeExactly(c, ctx, x, y)
+	mayUnderflow := (o.symbol == "*" || o.symbol == "/") && a.sign() != 0 && b.sign() != 0
+	f := o.reals(a.real(), b.real())
+	if ctx.ResultFloat(f); !isReal(f, !mayUnderflow) {
+		c.fail("%v %s %v"+outsideRange, a, o.symbol, b)
+	}
 }
 
 func (o *operator) computeExactly(c calculator, ctx sqlite3.Context, x, y decimal.Fraction) {
@@ -125,21 +130,3 @@ func (o *operator) computeExactly(c calculator, ctx sqlite3.Context, x, y decima
 	}
 	c.result(ctx, result, exact)
 }
-
-// divideOrWarn is / with a warning for a remainder that integers drop, if that matters.
-func divideOrWarn(lost *cause, matters func(a, b int64) bool) computation {
-	return func(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
-		a, b, ok := c.operands(args)
-		if !ok {
-			return
-		}
-		drops := bothIntegers(a, b) && b.integer != 0 && a.integer%b.integer != 0
-		if drops && c.isNew(lost) && matters(a.integer, b.integer) {
-			c.warn(lost, a, b)
-		}
-		division.compute(c, ctx, a, b)
-	}
-}
-
-func always(_, _ int64) bool       { return true }
-func differInSign(a, b int64) bool { return (a < 0) != (b < 0) }

@@ -9,7 +9,15 @@ import (
 )
 
 // binaryValues are those with which binary arithmetic is exact.
-var binaryValues = strings.Split(`NULL|0|1|-1|7|-2|2.0|0.5|-2.25|0.0|1e999|''|'3'|' 4 '|'3.0'|'1e2'|'abc'|'12,50'|'1.5x'|'2e'|'2e1x'|'-.5.'|'.'|'5.x'|'+7up'|'0x10'|x'31'|x'312e35'|x''|'2026-03-01'`, "|")
+var binaryValues = strings.Split(`NULL|0|1|-1|7|-2|2.0|0.5|-2.25|0.0|'3'|' 4 '|'3.0'|'1e2'`, "|")
+
+// agrees expects an error where SQLite makes NULL or infinity of numbers, or a real of integers.
+func agrees(got, sqlites, sql string) bool {
+	if sqlites == "NULL" && !strings.Contains(sql, "NULL") || strings.Contains(sqlites, "Inf") {
+		return strings.HasPrefix(got, "sqlite3: ")
+	}
+	return got == sqlites || strings.Contains(got, "out of range for an integer") && strings.Contains(sqlites, ".")
+}
 
 func TestOperatorsAgreeWithSQLite(t *testing.T) {
 	ours, theirs := replaced(t), builtin(t)
@@ -18,7 +26,7 @@ func TestOperatorsAgreeWithSQLite(t *testing.T) {
 			for _, a := range values {
 				for _, b := range values {
 					sql := fmt.Sprintf("%s(%s, %s)", name, a, b)
-					if got, want := ours.eval(Plain+"("+sql+")"), theirs.eval(a+" "+symbol+" "+b); got != want {
+					if got, want := ours.eval(Plain+"("+sql+")"), theirs.eval(a+" "+symbol+" "+b); !agrees(got, want, sql) {
 						t.Errorf("%s is %s, and in SQLite %s", sql, got, want)
 					}
 				}
@@ -26,7 +34,7 @@ func TestOperatorsAgreeWithSQLite(t *testing.T) {
 		}
 	}
 	compare(binaryValues, map[string]string{Add: "+", Sub: "-", Mul: "*", Div: "/"})
-	integers := strings.Fields(`NULL 0 1 -1 7 -2 '9' 'x' 3037000500 4294967296 9223372036854775807 -9223372036854775808`)
+	integers := strings.Fields(`NULL 0 1 -1 7 -2 '9' 3037000500 4294967296 9223372036854775807 -9223372036854775808`)
 	compare(integers, map[string]string{Add: "+", Sub: "-", Mul: "*", Div: "/", Mod: "%"})
 }
 
@@ -35,15 +43,12 @@ func TestOperatorsAreExact(t *testing.T) {
 		`0.3 0.01 1.21 3.0 -0.99 1.0`)
 }
 
-func TestWarningsOfOperators(t *testing.T) {
+func TestLimitsOfOperators(t *testing.T) {
 	db := replaced(t)
-	db.warns(`_firn_add(value, 1) FROM json_each('["12,50", "abc"]')`, `13 1`, `"12,50" is not a number, and is treated as 12`)
-	db.warns(`_firn_sub('2026-03-01T10:00:00Z', 3600)`, `-1574`, `datetime(t, '+1 hour')`)
-	db.warns(`_firn_div(1.5, 0), _firn_remainder(1, 0.0), mod(1, 0)`, `NULL NULL NULL`, `1.5 is divided by zero`)
+	db.refuses(`_firn_sub('2026-03-01T10:00:00Z', 3600)`, `datetime(t, '+1 hour')`)
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
-	db.warns(`_firn_add(9223372036854775807, 1) > 0`, `1`, `too large for an integer`)
 	db.want(`_firn_exact_add(9999999999999.99, 0.0001), _firn_exact_add(9223372036854775807, 1)`, `9999999999999.9901 9223372036854775808`)
-	db.warns(`_firn_exact_add(1e100, 1) = 1e100`, `1`, `100 digits`)
+	db.refuses(`_firn_exact_add(1e100, 1)`, `100 digits`)
 	db.want(`_firn_quotients_add(1e100, 1) = 1e100`, `1`)
 	const amounts = ` FROM (SELECT value AS cents, value / 100.0 AS net FROM generate_series(1, 5000000, 997))`
 	db.want(`sum(round(_firn_mul(_firn_div(net, 12), 3), 2) <> (cents + 2) / 4 / 100.0)`+amounts, `0`)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -37,7 +36,7 @@ func format(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-var roundedInPrintf = &cause{firn.WarnPrecision, "printf gets only 16 digits of %v; use a conversion such as %%.2f or %%s, in a format that is not computed"}
+const roundedInPrintf = "printf would write only 16 digits of %v; use a conversion such as %%.2f or %%s, in a format that is not computed"
 
 func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	c := conversionOf(args[0].Text(), args[1].Int())
@@ -45,7 +44,7 @@ func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	switch n, _ := numberIn(args[2]); {
 	case args[0].Type() == sqlite3.NULL:
 		if n = n.shortened(); n.typ == longType && n.long.Ends() {
-			s.warn(roundedInPrintf, n)
+			s.fail(roundedInPrintf, n)
 		}
 		ofLong(nearestReal)(s, ctx, args[2:])
 	case c.verb == 'f' && options != nil:
@@ -62,11 +61,8 @@ func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 // fixed writes a number as %f does, with all its digits.
 func fixed(n number, flags string, width, places int) string {
-	text, sign := "Inf", n.sign()
-	if n.isFinite() {
-		x := n.exact().Round(places, decimal.HalfAway)
-		text, sign = WithPlaces(strings.TrimPrefix(Digits(x), "-"), places), x.Sign()
-	}
+	x := n.exact().Round(places, decimal.HalfAway)
+	text, sign := WithPlaces(strings.TrimPrefix(Digits(x), "-"), places), x.Sign()
 	if whole, _, _ := strings.Cut(text, "."); strings.Contains(flags, ",") {
 		for i := len(whole) - 3; i > 0; i -= 3 {
 			text = text[:i] + "," + text[i:]
@@ -91,7 +87,7 @@ func fixed(n number, flags string, width, places int) string {
 // resultPrinted rounds a number as printf is going to.
 func (s *Statement) resultPrinted(ctx sqlite3.Context, c conversion, n number) {
 	const printedDigits = 16
-	if n.sign() == 0 || !n.isFinite() {
+	if n.sign() == 0 {
 		s.resultNumber(ctx, n)
 		return
 	}
@@ -104,8 +100,8 @@ func (s *Statement) resultPrinted(ctx sqlite3.Context, c conversion, n number) {
 		return
 	}
 	f, isHeld := x.AsFloat()
-	if isLost := !isHeld || !c.isReal() || x.Long().Len() > printedDigits; isLost && n.typ != sqlite3.FLOAT && n.exact().Ends() {
-		s.warn(roundedInPrintf, n)
+	if isLost := !isHeld || !c.isReal() || x.Long().Len() > printedDigits; isLost && (!c.isReal() || n.typ != sqlite3.FLOAT && n.exact().Ends()) {
+		s.fail(roundedInPrintf, n)
 	}
 	if _, isShort := decimal.Of(f); !knowsPrecision && isHeld && isShort { // the next float64 is on the right side of any half
 		ctx.ResultFloat(math.Nextafter(f, 2*f))

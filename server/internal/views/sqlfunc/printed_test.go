@@ -26,7 +26,6 @@ func TestPrinted(t *testing.T) {
 		}
 		db.want(sql+")", "'"+c.want+"'")
 	}
-	db.warns(Printed+`('%d', 1, '12,50', NULL)`, `12`, `is not a number`)
 }
 
 func TestFixedAgreesWithSQLite(t *testing.T) {

@@ -12,7 +12,6 @@ package sqlfunc
 import (
 	"bytes"
 	"errors"
-	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -37,7 +36,7 @@ var (
 		dense_rank first_value lag last_value lead nth_value ntile rank row_number
 		avg ceil ceiling cume_dist floor mod percent_rank trunc
 		acos acosh asin asinh atan atan2 atanh cos cosh degrees exp ln log log10 log2 pi pow power radians sin sinh sqrt
-		tan tanh
+		tan tanh pg_input_is_valid
 		-> ->> json json_array json_array_length json_extract json_group_array json_group_object json_insert json_object
 		json_quote json_remove json_replace json_set json_type json_valid`)
 
@@ -91,15 +90,19 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		}
 		return err
 	}
+	for name := range partialFunctions {
+		if err := create(name, 1, partial(name)); err != nil {
+			return err
+		}
+	}
 	const keepsJSON = flags | sqlite3.SUBTYPE | sqlite3.RESULT_SUBTYPE
 	return errors.Join(
 		createVariants(Add, 2, addition.call),
 		createVariants(Sub, 2, subtraction.call),
 		createVariants(Mul, 2, multiplication.call),
 		createVariants(Div, 2, division.call),
-		createVariants(DivUntyped, 2, divideOrWarn(lostRemainder, always)),
-		createVariants(DivSum, 2, divideOrWarn(sumRemainder, always)),
-		createVariants(DivFloored, 2, divideOrWarn(sumRemainder, differInSign)),
+		createVariants(DivUntyped, 2, untypedDivision.call),
+		createVariants(DivFloored, 2, flooredDivision.call),
 		createVariants(DivDecimal, 2, decimalDivision.call),
 		createVariants(Mod, 2, remainder.call),
 
@@ -117,10 +120,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createVariants("mod", 2, mod),
 		createVariants("pow", 2, pow),
 		createVariants("power", 2, pow),
-		create("sqrt", 1, sqrt),
-		create("ln", 1, logarithm(math.Log)),
-		create("log", 1, logarithm(log10)),
-		create("log10", 1, logarithm(log10)),
+		create("log", 2, logToBase),
+		create(Finite, 1, finite),
 		create(Format, 1, format),
 		create(Printed, 4, printed),
 		create(DecimalText, 2, decimalText),
@@ -138,6 +139,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 
 		create(JSONValue, 1, jsonValue),
 		create(JSONText, 1, jsonText),
+		create(JSONReal, 1, jsonReal),
 		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, 1, jsonExtract),
 		createWith(keepsJSON, ToJSON, 1, toJSON),
 		create(Items, 2, items),
@@ -145,10 +147,12 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(ItemType, 2, itemType),
 		c.CreateCollation(JSONOrder, compareJSON),
 
-		create(ToDecimal, 1, convertToDecimal),
-		create(ToReal, 1, convertToReal),
-		create(ToInteger, 1, convertToInteger),
-		create(ToNumber, 1, convertToNumber(usedAsNumber)),
+		create("pg_input_is_valid", 2, inputIsValid),
+		create(ToDecimal, 3, toDecimal),
+		create(ToReal, 1, toReal),
+		create(ToInteger, 1, toInteger(true)),
+		create(ToWhole, 1, toInteger(false)),
+		create(ToNumber, 1, toNumber),
 		create(TryNumber, 1, convertToNumber(nil)),
 		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
 		create(ToTruth, 1, convertToTruth),
@@ -168,7 +172,6 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(TextAfter, 1, dayBound(2, "\xff")),
 		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
 		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
-		create(CheckSeries, 1, checkSeries),
 		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
 
 		create("now", 0, now),

@@ -9,7 +9,6 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // Statement is what the functions share during one run of a statement.
@@ -20,8 +19,9 @@ type Statement struct {
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
-	failure   error             // see [Statement.Err]
-	firstLong *decimal.Fraction // see [Statement.FirstLong]
+	HasReadLong bool // it has read a long number from its text, an argument or JSON
+
+	failure error // see [Statement.Err]
 
 	warned       []*cause
 	sorted       map[int64]*sortedValues // by their place in the statement
@@ -29,20 +29,11 @@ type Statement struct {
 	modifiers    memo[modifier]
 	zones        memo[*time.Location]
 	fixedOptions memo[[]string]
+	castTypes    memo[CastType]
 
 	// Memory that each call uses again.
 	buffer []byte
 	steps  []modifier
-}
-
-// FirstLong returns the first long number that the statement has read from its text, an argument or
-// JSON, or has made of integers; nil if there is none.
-func (s *Statement) FirstLong() *decimal.Fraction { return s.firstLong }
-
-func (s *Statement) noteLong(x decimal.Fraction) {
-	if s.firstLong == nil {
-		s.firstLong = new(x)
-	}
 }
 
 // Err returns why a function has ended the statement, or nil. SQLite reports only a code.

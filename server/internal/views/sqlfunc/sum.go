@@ -1,7 +1,6 @@
 package sqlfunc
 
 import (
-	"errors"
 	"math"
 
 	"github.com/ncruces/go-sqlite3"
@@ -22,10 +21,11 @@ type sum struct {
 	binary floatSum
 }
 
-func (s *sum) Step(_ sqlite3.Context, arg ...sqlite3.Value) {
+func (s *sum) Step(ctx sqlite3.Context, arg ...sqlite3.Value) {
 	x, typ := s.readFast(arg[0])
 	if typ == needsReading {
 		s.add(arg[0], 1)
+		s.report(ctx)
 		return
 	}
 	if s.values++; typ != sqlite3.INTEGER {
@@ -37,10 +37,7 @@ func (s *sum) Step(_ sqlite3.Context, arg ...sqlite3.Value) {
 func (s *sum) Inverse(_ sqlite3.Context, arg ...sqlite3.Value) { s.add(arg[0], -1) }
 
 func (s *sum) add(v sqlite3.Value, sign int) {
-	n, isNumber := s.read(v)
-	if !isNumber {
-		n = realNumber(s.operand(v).real())
-	}
+	n := s.operand(v)
 	if n.typ == sqlite3.NULL {
 		return
 	}
@@ -75,20 +72,27 @@ func (s *sum) Value(ctx sqlite3.Context) {
 			return
 		}
 		if s.arithmetic == Real {
-			ctx.ResultError(errors.New("integer overflow in sum; write sum(CAST(x AS decimal))"))
-			return
+			s.fail("the sum %s is out of range for an integer; write sum(CAST(x AS decimal))", Digits(total))
 		}
-		s.noteLong(total)
 	}
-	s.resultTotal(ctx, total, exact)
+	s.resultTotal(ctx, total, exact, 1)
 }
 
-func (s *sum) resultTotal(ctx sqlite3.Context, total decimal.Fraction, exact bool) {
-	if s.binaries == 0 {
+// resultTotal sets the sum of all values divided by a count. total is that of the exact ones.
+func (s *sum) resultTotal(ctx sqlite3.Context, total decimal.Fraction, exact bool, count int) {
+	switch {
+	case s.binaries > 0:
+		f := s.binary.plus(total)
+		if ctx.ResultFloat(f / float64(count)); !isReal(f, true) {
+			s.fail("a sum of %d reals"+outsideRange, s.values)
+		}
+	case count > 1:
+		mean, isExact := total.Quo(integerNumber(int64(count)).exact())
+		s.result(ctx, mean, isExact)
+	default:
 		s.result(ctx, total, exact)
-	} else {
-		ctx.ResultFloat(s.binary.plus(total))
 	}
+	s.report(ctx)
 }
 
 // total is a sum that is never an integer, and is 0 for no values.
@@ -96,7 +100,7 @@ type total struct{ sum }
 
 func (t *total) Value(ctx sqlite3.Context) {
 	total, exact := t.exact.Total()
-	t.resultTotal(ctx, total, exact)
+	t.resultTotal(ctx, total, exact, 1)
 }
 
 // Avg is avg with an exact sum.
@@ -105,13 +109,17 @@ const Avg = "_firn_avg"
 type average struct{ sum }
 
 func (a *average) Value(ctx sqlite3.Context) {
-	switch total, _ := a.exact.Total(); {
-	case a.values == 0:
-	case a.binaries > 0:
-		ctx.ResultFloat(a.binary.plus(total) / float64(a.values))
-	default:
-		mean, exact := total.Quo(integerNumber(int64(a.values)).exact())
-		a.result(ctx, mean, exact)
+	if total, exact := a.exact.Total(); a.values > 0 {
+		a.resultTotal(ctx, total, exact, a.values)
+	}
+}
+
+// Finite(x) is x, a result of SQLite's faster avg of reals.
+const Finite = "_firn_finite"
+
+func finite(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if ctx.ResultValue(args[0]); !isReal(args[0].Float(), true) {
+		s.fail("the sum of the reals in avg" + outsideRange)
 	}
 }
 
@@ -129,8 +137,6 @@ func (s *floatSum) add(f float64) {
 }
 
 func (s floatSum) plus(x decimal.Fraction) float64 {
-	if s.add(x.Float()); math.IsInf(s.sum, 0) {
-		return s.sum
-	}
+	s.add(x.Float())
 	return s.sum + s.lost
 }

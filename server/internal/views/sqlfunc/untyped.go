@@ -134,7 +134,7 @@ func (s *Statement) comparand(v sqlite3.Value, warns bool) number {
 		}
 		return realNumber(v.Float())
 	case warns:
-		s.warnOf(usedAsNumber, v)
+		s.failNoNumber(v.RawText())
 	}
 	return null
 }

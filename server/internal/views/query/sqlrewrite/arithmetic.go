@@ -29,13 +29,13 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 		result.short = false
 	}
 	function := exactOperators[e.Op]
+	dividesSum := e.Op == ast.OpDiv && result.isInteger() && result.summed && !r.truncated[e]
 	switch {
-	case e.Op == ast.OpDiv && result.isInteger() && result.summed && !r.truncated[e]:
-		function = sqlfunc.DivSum // PostgreSQL keeps the remainder of a sum, and of no other integer
-		if r.floored[e] {
-			function = sqlfunc.DivFloored
-		}
-	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
+	case dividesSum && r.floored[e]:
+		function = sqlfunc.DivFloored
+	case dividesSum: // PostgreSQL keeps the remainder of a sum, and of no other integer
+		function, result.kind, result.float = sqlfunc.DivDecimal, fractionKind, true
+	case x.isInteger() && y.isInteger() && cannotFail(e.Op, y):
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
 		function, result.real, result.quotient = sqlfunc.SubDays, false, true
@@ -79,10 +79,10 @@ func (r *rewriter) negated(e *ast.UnaryExpr, x value) value {
 	return n
 }
 
-// needsNoWarning reports whether an operation on integers can neither overflow nor divide by zero.
+// cannotFail reports whether an operation on integers can neither overflow nor divide by zero.
 // It is then left to SQLite, which is faster.
-func needsNoWarning(op ast.Operator, y value) bool {
-	return (op == ast.OpDiv || op == ast.OpMod) && y.constant && !y.is(isEmpty)
+func cannotFail(op ast.Operator, y value) bool {
+	return (op == ast.OpDiv || op == ast.OpMod) && y.kind == integerKind && y.constant && !y.is(isEmpty|isMinusOne)
 }
 
 // timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
@@ -127,26 +127,31 @@ func (v value) mayBeLong() bool {
 	return v.form != nativeForm || v.mayBeText()
 }
 
-// checkSeries watches the arguments of generate_series, which SQLite cuts to integers.
+// checkSeries prepares the arguments of generate_series, which SQLite cuts to integers.
 func (r *rewriter) checkSeries(args []operand) {
 	const stop = 1 // which need not be whole
 	for i, arg := range args {
 		if i == stop {
 			r.wantReal(arg)
-		} else if !arg.isInteger() {
-			r.plain(arg.node, arg.value)
-			r.wrap(arg.node, call(sqlfunc.CheckSeries))
+		} else {
+			r.wantWhole(arg)
 		}
 	}
 }
 
-// wantNumber converts the operand of something that would silently read '12,50' as 12.
-func (r *rewriter) wantNumber(o operand) value { return r.wantNumberBy(sqlfunc.ToNumber, o) }
-
-// wantReal is wantNumber for a function of SQLite.
+// wantReal is wantNumber for a function of SQLite that takes a real.
 func (r *rewriter) wantReal(o operand) {
-	if r.wantDigits(o.node, someDigits); !r.wantNumberBy(sqlfunc.ToReal, o).isInteger() && !o.mayBeText() {
-		r.plain(o.node, o.value)
+	if !r.wantDigits(o.node, nearestReal) && (o.form != nativeForm || !o.isNumber()) {
+		r.wrap(o.node, call(sqlfunc.ToReal))
+	}
+}
+
+// wantWhole is wantNumber for what takes an integer.
+func (r *rewriter) wantWhole(operands ...operand) {
+	for _, o := range operands {
+		if !o.isInteger() && o.kind != nullKind {
+			r.wrap(o.node, call(sqlfunc.ToWhole))
+		}
 	}
 }
 
@@ -154,13 +159,14 @@ func (v value) mayBeText() bool {
 	return v.kind == textKind || v.kind == dynamicKind || v.kind == jsonKind
 }
 
-func (r *rewriter) wantNumberBy(function string, o operand) value {
+// wantNumber converts the operand of something that would silently read '12,50' as 12.
+func (r *rewriter) wantNumber(o operand) value {
 	switch {
 	case o.kind == timeKind:
 		r.warnYear(o.node)
 	case o.is(isDigits) && !o.is(isLong):
-	case o.mayBeText():
-		r.wrap(o.node, call(function))
+	case !o.isNumber() && o.kind != nullKind:
+		r.wrap(o.node, call(sqlfunc.ToNumber))
 	}
 	return o.asNumber()
 }

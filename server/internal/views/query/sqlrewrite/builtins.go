@@ -46,6 +46,9 @@ func (r *rewriter) calculate(f *ast.FuncCall, args []operand, result value) valu
 		for _, arg := range args {
 			r.plain(arg.node, arg.asNumber())
 		}
+		if name == "avg" { // whose sum may overflow
+			r.wrap(f, call(sqlfunc.Finite))
+		}
 		return r.calculated(f, result, false)
 	} else if exact != "" {
 		name = exact

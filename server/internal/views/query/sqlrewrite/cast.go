@@ -1,7 +1,7 @@
 package sqlrewrite
 
 import (
-	"slices"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -20,7 +20,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	}
 	x := operand{value: r.expr(e.X, s), node: e.X}
 	if e.Type == nil {
-		r.plain(e.X, x.value)
+		r.refuse(e, "name one, as in CAST(x AS decimal)", "%s has no type", r.show(e))
 		return value{}
 	}
 	name := fold(strings.Trim(e.Type.Name, "\"'`[]"))
@@ -39,59 +39,45 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	case "boolean", "bool":
 		r.castToCall(e, wrapper{"(NOT NOT " + sqlfunc.ToTruth + "(", "))"})
 		return truthValue
-	case "decimal", "numeric", "dec", "number":
-		return r.castToDecimal(e, first, x)
 	}
-	has := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
-	}
-	switch { // SQLite's rules, in its order
-	case has("int"):
-		if x.isNumber() && !x.isInteger() && x.kind != realKind || x.form != nativeForm && !x.mayBeText() {
+	typ, err := sqlfunc.ParseCastType(r.query.SQL[e.Type.Pos():e.Type.End()])
+	switch typ.Type {
+	case firn.DecimalColumn:
+		return r.castToDecimal(e, typ, x)
+	case firn.IntegerColumn:
+		if isWhole := x.isInteger() || x.is(isDigits) && !x.constant; !isWhole {
 			r.wrap(e.X, call(sqlfunc.ToInteger))
 		}
-		r.wantNumberBy(sqlfunc.ToInteger, x)
 		return value{kind: integerKind, affinity: true}
-	case has("char", "clob", "text"):
+	case firn.TextColumn:
 		r.asText(e.X, x.value)
 		return value{kind: textKind, affinity: true, collated: x.collated}
-	case has("blob"):
+	case firn.BlobColumn:
 		r.asJSONText(e.X, x.value)
 		return value{kind: blobKind}
-	case has("real", "floa", "doub"): //nolint:misspell // as SQLite abbreviates it
+	case firn.RealColumn:
 		r.wantReal(x)
 		return value{kind: realKind, affinity: true, float: true}
 	}
-	r.plain(e.X, x.value)
-	r.warn(firn.WarnType, "%s returns a number, because the type %.40s is not supported; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)
-	return value{kind: numberKind, affinity: true}
+	fault, advice, _ := strings.Cut(fmt.Sprint(err), "; ")
+	r.refuse(e.Type, advice, "%s", fault)
+	return value{}
 }
 
-func (r *rewriter) castToDecimal(e *ast.CastExpr, typ string, x operand) value {
+func (r *rewriter) castToDecimal(e *ast.CastExpr, typ sqlfunc.CastType, x operand) value {
 	if x.kind == timeKind {
 		r.warnYear(x.node)
 		r.wrap(e.X, wrapper{"CAST(", " AS INTEGER)"})
 	}
 	v := value{kind: decimalKind, form: longForm, quotient: x.quotient, cast: true, sized: x.sized, places: x.places, short: x.isShort(), summed: x.summed, affinity: true}
-	w := call(sqlfunc.ToDecimal)
-	if places, given := placesOf(typ, e.Type.Args); given {
-		w = wrapper{sqlfunc.Exact.Variant("round") + "(", ", " + places + ")"}.around(w)
+	w := call(sqlfunc.ToNumber)
+	if places := strconv.Itoa(typ.Places); typ.Digits > 0 {
+		w = wrapper{sqlfunc.ToDecimal + "(", fmt.Sprintf(", %d, %s)", typ.Digits, places)}
 		v.places, v.short, v.sized = shownPlaces(places), roundsShort(places), true
 	}
 	r.keep(e.X)
 	r.castToCall(e, w)
 	return v
-}
-
-// placesOf reads numeric(DIGITS, PLACES), and decimal(PLACES) as a view's definition has it.
-func placesOf(name string, args []string) (places string, given bool) {
-	switch {
-	case len(args) == 2:
-		return args[1], true
-	case len(args) == 1 && name == "decimal" && len(args[0]) == 1:
-		return args[0], true
-	}
-	return "0", len(args) == 1
 }
 
 // shownPlaces reads the places to which a decimal is rounded. Anything but a plain number is 0.

@@ -36,6 +36,7 @@ const (
 	hasSpace                           // a time with a space for its T
 	hasOffset                          // a time that is not in UTC
 	isWhole                            // a decimal that is bound as an integer
+	isMinusOne                         // the divisor with which an integer can overflow
 	isLong                             // as a number, neither an integer nor a real holds it
 	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
 
@@ -111,7 +112,7 @@ func layoutOf(text string) (layout, clock) {
 }
 
 func integerConstant(n int64) value {
-	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999)}
+	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isMinusOne.when(n == -1) | isTimePrefix.when(1000 <= n && n <= 9999)}
 }
 
 var fractionConstant = value{kind: fractionKind, constant: true, float: true}

@@ -18,7 +18,8 @@ type digitsWanted uint8
 const (
 	exactNumber digitsWanted = iota
 	allDigits                // its text
-	someDigits               // nothing: rounding cannot change the answer, or is asked for
+	nearestReal
+	someDigits // nothing: rounding cannot change the answer
 )
 
 // wantDigits has an effect only if the expression itself reads JSON, which it reports.
@@ -76,7 +77,7 @@ func itemValue(v value) value {
 	return v
 }
 
-// checkItemsIn watches the JSON that json_each gets from a condition on its column json.
+// checkItemsIn checks the JSON that json_each gets from a condition on its column json.
 func (r *rewriter) checkItemsIn(column, json operand) {
 	if f := r.resolved[column.node]; f != nil && f.hidden && f.folded == "json" && !f.source.ref.HasArgs {
 		r.wrap(json.node, markItems(false))
@@ -99,6 +100,8 @@ func (r *rewriter) readJSON() {
 			continue
 		case allDigits:
 			function = sqlfunc.JSONText
+		case nearestReal:
+			function = sqlfunc.JSONReal
 		case exactNumber:
 		}
 		switch n := n.(type) {

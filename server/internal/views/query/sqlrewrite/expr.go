@@ -119,7 +119,7 @@ func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
 	case ast.OpMinus:
 		return r.negated(e, v)
 	}
-	r.plain(e.X, v)
+	r.wantWhole(operand{value: v, node: e.X})
 	return value{kind: integerKind}
 }
 
@@ -158,8 +158,7 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 		r.readsJSON(e)
 		return value{kind: dynamicKind, form: longForm, collated: collated, extracted: e}
 	}
-	r.plain(e.X, x)
-	r.plain(e.Y, y)
+	r.wantWhole(operand{value: x, node: e.X}, operand{value: y, node: e.Y})
 	return value{kind: integerKind}
 }
 

@@ -63,6 +63,7 @@ func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows rela
 	for i, c := range rows.columns {
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
+		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.mayFail(unparenthesized(c.expr))
 		if c.form == itemForm && !ref.HasArgs { // its JSON comes from a condition, and is not marked
 			src.columns[i].form = nativeForm
 		}

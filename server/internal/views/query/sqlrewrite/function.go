@@ -16,7 +16,7 @@ var resultKinds = func() map[string]kind {
 		textKind: `char concat concat_ws format group_concat hex json_type lower ltrim printf quote replace rtrim
 			string_agg substr substring timediff trim typeof upper`,
 		integerKind: `count dense_rank instr json_array_length length ntile octet_length random rank row_number sign unicode`,
-		booleanKind: `glob json_valid like matches`,
+		booleanKind: `glob json_valid like matches pg_input_is_valid`,
 		fractionKind: `acos acosh asin asinh atan atan2 atanh cos cosh cume_dist degrees exp ln log log10 log2
 			percent_rank pi pow power radians sin sinh sqrt tan tanh`,
 		jsonKind:    `-> json json_array json_group_array json_group_object json_insert json_object json_quote json_remove json_replace json_set`,
@@ -106,10 +106,12 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		}
 		return anyOf(append(results, args...))
 	case "lag", "lead":
-		r.plainArguments(args[1:min(2, len(args))])
+		r.wantWhole(args[1:min(2, len(args))]...)
 		return either(first.value, anyOf(args[min(2, len(args)):]))
-	case "first_value", "last_value", "nth_value", "likelihood", "likely", "unlikely":
-		r.plainArguments(args[1:])
+	case "nth_value":
+		r.wantWhole(args[1:]...)
+		return first.value
+	case "first_value", "last_value", "likelihood", "likely", "unlikely":
 		return first.value
 	case "nullif":
 		r.compareArguments(forEquality, args)
@@ -151,9 +153,12 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		if !f.Distinct || r.rawForm(first) == keyForm {
 			r.keep(first.node)
 		}
-	case "ln", "log10", "sqrt": // which read long numbers
-	case "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cos", "cosh", "degrees", "exp", "log", "log2", "radians",
-		"sign", "sin", "sinh", "tan", "tanh":
+	case "char", "ntile":
+		r.wantWhole(args...)
+	case "pg_input_is_valid":
+		r.asJSONText(first.node, first.value)
+	case "acos", "acosh", "asin", "atanh", "cosh", "degrees", "exp", "ln", "log", "log10", "log2", "sinh", "sqrt": // which read every value
+	case "asinh", "atan", "atan2", "cos", "radians", "sign", "sin", "tan", "tanh":
 		for _, arg := range args {
 			r.wantReal(arg)
 		}
@@ -184,7 +189,7 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		}
 	case "substr", "substring":
 		r.asText(first.node, first.value)
-		r.plainArguments(args[1:])
+		r.wantWhole(args[1:]...)
 		if first.kind == blobKind || first.kind == unknownKind {
 			return value{kind: first.kind}
 		}

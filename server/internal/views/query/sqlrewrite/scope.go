@@ -14,6 +14,7 @@ type field struct {
 	copies     *field      // the column in FROM that a result column merely repeats
 	inStar     *starColumn // of a result column that comes from a star
 	hidden     bool        // from any star
+	computes   bool        // in its subquery, in a way that may fail
 	merged     bool        // by USING into a column on its left, so only its table's name reaches it
 	eitherSide bool        // it has the merged column's value where a RIGHT JOIN finds no row
 	joined     []*field    // the columns of keys that USING compares with its keys

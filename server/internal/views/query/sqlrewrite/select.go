@@ -93,6 +93,7 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 		r.condition(e, s)
 		r.addSearches(e, s)
 	}
+	r.deferComputations(s)
 	groups := make([]field, len(q.GroupBy))
 	for i, e := range q.GroupBy {
 		groups[i] = r.groupTerm(e, &p)
@@ -107,7 +108,7 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 	}
 	r.namedWindows(q.Windows, s)
 	if q.Limit != nil {
-		r.plainArguments(r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer))
+		r.wantWhole(r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer)...)
 	}
 	if q.Distinct == ast.DistinctDistinct {
 		for i := range p.columns {

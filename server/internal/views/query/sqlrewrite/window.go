@@ -8,7 +8,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
@@ -68,22 +67,19 @@ func (r *rewriter) namedWindows(named []*ast.WindowDef, s *scope) {
 // byDistance prepares the term from which RANGE n PRECEDING subtracts n.
 func (r *rewriter) byDistance(term ast.Expr, v value, offsets []ast.Expr) {
 	if v.kind == timeKind || v.kind == textKind {
-		r.warn(firn.WarnType, "RANGE ignores its distance, because %s is not a number; for times, order by unixepoch(t) and give the distance in seconds", r.show(term))
+		r.refuse(term, "for times, order by unixepoch(t) and give the distance in seconds", "RANGE with a distance needs a number, and %s is not one", r.show(term))
 		return
 	}
 	if v.form == nativeForm && (v.isReal() || v.kind != fractionKind) {
 		return
 	}
-	places := max(rangePlaces, v.places)
+	places, areWhole := max(rangePlaces, v.places), true
 	if v.kind <= numberKind && r.scaleDistances(offsets, 0) { // it may be an integer of any size
 		places = 0
 	} else if !r.scaleDistances(offsets, places) {
-		if v.kind == decimalKind {
-			r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; give the distance as a number with at most %d places", r.show(term), places)
-		}
-		places = 0
+		places, areWhole = 0, false
 	}
-	r.wrap(term, wrapper{sqlfunc.Scaled + "(", fmt.Sprintf(", %d, %d)", places, asInteger(v.kind == decimalKind))})
+	r.wrap(term, wrapper{sqlfunc.Scaled + "(", fmt.Sprintf(", %d, %d)", places, asInteger(areWhole))})
 }
 
 // scaleDistances turns all distances into whole units, or else none.

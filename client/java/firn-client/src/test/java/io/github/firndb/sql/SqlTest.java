@@ -61,7 +61,6 @@ class SqlTest {
     assertThat(row.getBytes("raw")).containsExactly(1, 2);
     assertThat(db.sql("SELECT 2 > 1 AS x").rows().single().getBoolean("x")).isTrue();
     assertThat(rows.elapsed()).isPresent();
-    assertThat(db.sql("SELECT 9e999 AS x").rows().single().getDouble("x")).isInfinite();
   }
 
   @Test

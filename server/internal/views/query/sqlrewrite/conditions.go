@@ -1,0 +1,95 @@
+package sqlrewrite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+)
+
+// A row that one term of WHERE or ON excludes must not fail the query in another, as in
+//
+//	CAST(price AS decimal) > 5 AND kind = 'sale'
+//
+// SQLite tests the terms for a table in their order, but those that its index covers first, and those
+// with a correlated subquery last. So a term that computes gets such a subquery, in a branch that never runs.
+
+// term is one of the conditions that AND joins.
+type term struct {
+	ast.Expr
+	column      string // one from which it computes; "": none
+	isIndexed   bool   // that column
+	hasSubquery bool
+	isFixed     bool // it may select by an index, which a wrapper would prevent
+}
+
+// deferComputations has SQLite test the terms that may fail after the others, unless it does so anyway.
+func (r *rewriter) deferComputations(s *scope) {
+	var terms []term
+	for _, e := range slices.Backward(s.conditions) { // WHERE is tested before ON
+		terms = r.appendTerms(terms, e)
+	}
+	var computes, hasSubquery, isNeeded bool
+	for _, t := range terms {
+		overtakes := t.column != "" && hasSubquery || t.isIndexed && len(terms) > 1
+		isNeeded = isNeeded || overtakes || computes && t.column == ""
+		computes, hasSubquery = computes || t.column != "", hasSubquery || t.hasSubquery
+	}
+	for _, t := range terms {
+		if isNeeded && t.column != "" && !t.isFixed {
+			r.wrap(t.Expr, wrapper{"CASE WHEN ", " THEN 1 WHEN 0 THEN (SELECT " + t.column + ") END"})
+		}
+	}
+}
+
+func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
+	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
+		return r.appendTerms(r.appendTerms(terms, and.X), and.Y)
+	}
+	t, computedUntil := term{Expr: e}, 0
+	var first *source
+	ast.Walk(e, func(n ast.Node) bool {
+		r.spend(stepsPerValue)
+		f := r.resolved[n]
+		switch _, isSubquery := n.(*ast.SelectStmt); {
+		case isSubquery:
+			t.hasSubquery = true
+			return false
+		case f == nil || f.source == nil:
+			if r.mayFail(n) {
+				computedUntil = max(computedUntil, n.End())
+			}
+			return true
+		case n.Pos() < computedUntil || f.computes:
+			t.column, t.isIndexed = r.query.SQL[n.Pos():n.End()], f.indexed
+		case f.indexed || f.hidden || f.source.counting != nil && f.kind != jsonKind:
+			t.isFixed = true
+		}
+		t.isFixed, first = t.isFixed || first != nil && first != f.source, f.source // a join
+		return false
+	})
+	return append(terms, t)
+}
+
+var safeFunctions = strings.Fields(`coalesce glob ifnull instr json_extract json_type json_valid length like lower matches nullif
+	pg_input_is_valid substr trim typeof upper`)
+
+// mayFail reports whether a node converts its operands, or computes with them.
+func (r *rewriter) mayFail(n ast.Node) bool {
+	isComputed := func(e ast.Expr) bool {
+		f := r.resolved[unparenthesized(e)]
+		return f == nil || f.kind == dynamicKind
+	}
+	switch n := n.(type) {
+	case *ast.CastExpr:
+		return true
+	case *ast.FuncCall:
+		return !slices.Contains(safeFunctions, fold(n.Name.Name))
+	case *ast.BetweenExpr:
+		return isComputed(n.X)
+	case *ast.BinaryExpr:
+		isOrder := n.Op == ast.OpLt || n.Op == ast.OpLe || n.Op == ast.OpGt || n.Op == ast.OpGe
+		return exactOperators[n.Op] != "" || isOrder && isComputed(n.X) && isComputed(n.Y)
+	}
+	return false
+}
