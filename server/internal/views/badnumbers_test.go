@@ -32,9 +32,10 @@ func TestBadNumbers(t *testing.T) {
 	for expression, message := range map[string]string{
 		"5 % 0": "division by zero", "5 / false": "division by zero", "mod(5.5, 0)": "division by zero",
 		"acos(2)": "acos(2) is undefined", "log(1, 2)": "log(1, 2)", "log(0, 2)": "log(0, 2)", "log2(-1)": "log2(-1)", "atanh(1)": "atanh(1)",
-		"exp(1000)": "exp(1000)", "exp(-1000)": "exp(-1000)", "pow(0, -1)": "pow(0, -1)", "pow(10, 400)": "1e+400", "pow(0.5, 2000)": "pow(0.5, 2000)",
+		"exp(1000)": "exp(1000)", "exp(-1000)": "exp(-1000)", "pow(-1, 5.000000000000000001)": "is undefined", "pow(0, -1)": "pow(0, -1)", "pow(10, 400)": "1e+400", "pow(sqrt(0.25), 2000)": "pow(0.5, 2000)",
 		"1e400": "1e400 is out", "1e200 * 1e200": "1e+400 is out", "1e-300 * 1e-300": "1e-600 is out", "1e-300 / 1e300": "1e-600 is out",
 		"sqrt(2) * 1e308 * 2": "is out of range", "sqrt(2) * 1e-300 / 1e300": "is out of range", "CAST(1e-400 AS real)": "1e-400 is out",
+		"CAST(x AS integer) FROM (SELECT CAST(1e20 AS real) AS x)": "1e+20 is out", "('1' || char(0) || 'x') + 1": "not a valid number",
 		"CAST(sqrt(1e40) AS integer)": "out of range for an integer", "CAST('100000000000000000000' AS integer)": "out of range for an integer",
 		"CAST(99.995 AS numeric(4, 2))": "99.995 is out of range for numeric(4, 2)", "CAST(1 AS interval)": "the type interval is not supported",
 		"sum(CAST(value AS real)) FROM json_each('[1e308, 1e308]')": "is out of range", "avg(CAST(value AS real)) FROM json_each('[1e308, 1e308]')": "is out of range",
@@ -42,6 +43,7 @@ func TestBadNumbers(t *testing.T) {
 	} {
 		n.refuses("SELECT "+expression, firn.ErrInvalid, message)
 	}
+	n.want("SELECT exp(-9000 / 2.0), pow(0.5, 2000), exp(-744.9) * 0.1, CAST(x AS integer) FROM (SELECT CAST(-2.7 AS real) AS x)", "[[0,0,0,-2]]")
 	n.wantAnswer(firn.SQLQuery{SQL: "SELECT -9223372036854775808 / ?", Args: []any{-1}}, map[string]string{"error": "out of range for an integer"})
 
 	for typ, want := range map[string]string{

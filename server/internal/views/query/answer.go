@@ -203,7 +203,8 @@ func (r *run) needsDecimal(value any, numbers sqlrewrite.Numbers) bool {
 	}
 	_, isHeld := x.AsFloat()
 	isExpected := x.Ends() && (!numbers.Quotients || r.functions.HasReadLong)
-	return !isHeld && (isExpected || x.Magnitude() > centsMagnitudeMax || x.Float() == 0)
+	losesCents := x.Magnitude() > centsMagnitudeMax && !needsExponent(x.Float())
+	return !isHeld && (isExpected || losesCents || x.Float() == 0)
 }
 
 // convertTo puts the values of a column into converted, and reports whether all fit.

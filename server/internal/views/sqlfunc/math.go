@@ -2,6 +2,7 @@ package sqlfunc
 
 import (
 	"math"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -13,6 +14,7 @@ const (
 	Abs     = "_firn_abs"
 	Floor   = "_firn_floor"
 	Ceiling = "_firn_ceiling"
+	Exp     = "_firn_exp" // may underflow to 0, as PostgreSQL's does for a numeric
 )
 
 // resultRounded rounds to the places in the optional second argument.
@@ -72,7 +74,8 @@ func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 	if rate, _ := base.long.Sub(integerNumber(1).exact()); math.Abs(rate.Float()) < 0.5 && rate.Sign() != 0 { // a real would lose its last digits
 		result = math.Exp(exponent.real() * math.Log1p(rate.Float()))
 	}
-	if ctx.ResultFloat(result); !isReal(result, base.sign() == 0) {
+	losesSign := base.sign() < 0 && exponent.compare(realNumber(exponent.real())) != 0
+	if ctx.ResultFloat(result); losesSign || !isReal(result, base.sign() == 0 || c.arithmetic != Real) {
 		c.fail("pow(%v, %v)"+noResult, base, exponent)
 	}
 }
@@ -98,7 +101,7 @@ const noResult = " is undefined, or out of range for a real; skip such values wi
 // partialFunctions replace those of SQLite that return NULL or infinity for some numbers.
 var partialFunctions = map[string]func(float64) float64{
 	"acos": math.Acos, "acosh": math.Acosh, "asin": math.Asin, "atanh": math.Atanh, "cosh": math.Cosh, "sinh": math.Sinh,
-	"exp": math.Exp, "ln": math.Log, "log": log10, "log10": log10, "log2": math.Log2, "sqrt": sqrt,
+	"exp": math.Exp, Exp: math.Exp, "ln": math.Log, "log": log10, "log10": log10, "log2": math.Log2, "sqrt": sqrt,
 	"degrees": func(f float64) float64 { return f * (180 / math.Pi) },
 }
 
@@ -108,7 +111,7 @@ func partial(name string) scalar {
 		if n := s.operand(args[0]); n.typ != sqlite3.NULL {
 			result := f(n.real())
 			if ctx.ResultFloat(result); !isReal(n.real(), n.sign() == 0) || !isReal(result, name != "exp") {
-				s.fail("%s(%v)"+noResult, name, n)
+				s.fail("%s(%v)"+noResult, strings.TrimPrefix(name, "_firn_"), n)
 			}
 		}
 	}

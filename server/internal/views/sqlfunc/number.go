@@ -1,6 +1,7 @@
 package sqlfunc
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"strconv"
@@ -137,6 +138,9 @@ func (s *Statement) read(v sqlite3.Value) (n number, ok bool) {
 		}
 		if NeedsParsing(text) {
 			return s.readNumeral(text)
+		}
+		if bytes.IndexByte(text, 0) >= 0 { // at which SQLite would stop
+			return null, false
 		}
 		typ = v.NumericType()
 	}

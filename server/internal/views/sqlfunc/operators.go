@@ -116,9 +116,10 @@ func (o *operator) compute(c calculator, ctx sqlite3.Context, a, b number) {
 		o.computeExactly(c, ctx, x, y)
 		return
 	}
-	mayUnderflow := (o.symbol == "*" || o.symbol == "/") && a.sign() != 0 && b.sign() != 0
+	const leastNormal = 0x1p-1022 // below it, a decay is as good as 0
+	mustNotVanish := (o.symbol == "*" || o.symbol == "/") && min(math.Abs(a.real()), math.Abs(b.real())) >= leastNormal
 	f := o.reals(a.real(), b.real())
-	if ctx.ResultFloat(f); !isReal(f, !mayUnderflow) {
+	if ctx.ResultFloat(f); !isReal(f, !mustNotVanish) {
 		c.fail("%v %s %v"+outsideRange, a, o.symbol, b)
 	}
 }

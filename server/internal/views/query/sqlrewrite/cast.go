@@ -45,7 +45,11 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	case firn.DecimalColumn:
 		return r.castToDecimal(e, typ, x)
 	case firn.IntegerColumn:
-		if isWhole := x.isInteger() || x.is(isDigits) && !x.constant; !isWhole {
+		switch column, isRepeated := r.repeated(e.X); {
+		case x.isInteger() || x.is(isDigits) && !x.constant:
+		case isRepeated && x.kind == realKind && x.form == nativeForm: // a call would cost a third of the rate
+			r.wrap(e.X, wrapper{"CASE WHEN ", " BETWEEN -9e15 AND 9e15 THEN " + column + " ELSE " + sqlfunc.ToInteger + "(" + column + ") END"})
+		default:
 			r.wrap(e.X, call(sqlfunc.ToInteger))
 		}
 		return value{kind: integerKind, affinity: true}

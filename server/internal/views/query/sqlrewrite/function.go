@@ -153,11 +153,15 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		if !f.Distinct || r.rawForm(first) == keyForm {
 			r.keep(first.node)
 		}
+	case "exp":
+		if !first.isReal() && !first.isInteger() {
+			r.replace(spanOf(f.Name), sqlfunc.Exp)
+		}
 	case "char", "ntile":
 		r.wantWhole(args...)
 	case "pg_input_is_valid":
 		r.asJSONText(first.node, first.value)
-	case "acos", "acosh", "asin", "atanh", "cosh", "degrees", "exp", "ln", "log", "log10", "log2", "sinh", "sqrt": // which read every value
+	case "acos", "acosh", "asin", "atanh", "cosh", "degrees", "ln", "log", "log10", "log2", "sinh", "sqrt": // which read every value
 	case "asinh", "atan", "atan2", "cos", "radians", "sign", "sin", "tan", "tanh":
 		for _, arg := range args {
 			r.wantReal(arg)
