@@ -170,7 +170,7 @@ func TestViewsThatTheCallerMayNotRead(t *testing.T) {
 	for sql, want := range map[string]string{
 		`SELECT _key, 'sales' FROM a_shops`:              `[["shop-a1","sales"]]`,
 		`WITH sales AS (SELECT 1) SELECT * FROM sales`:   `[[1]]`,
-		`SELECT stream FROM events WHERE json(data) > 0`: `[["shop-a1"]]`,
+		`SELECT stream FROM events WHERE length(json(data)) > 0`: `[["shop-a1"]]`,
 	} {
 		if got, err := ask(sql); got != want || err != nil {
 			t.Errorf("%s gave %s, %v", sql, got, err)

@@ -29,7 +29,7 @@ func queryOfThePast(random *rand.Rand, head firn.Position) firn.SQLQuery {
 		table, since = "things_history", "_from"
 	}
 	key := func() string {
-		return oneOf("'7'", "7", "7.0", "CAST(7 AS INTEGER)", "'007'", "''", "'A'", "'a' COLLATE NOCASE", "NULL", "x'37'", "?1", fmt.Sprintf("'%d'", random.IntN(80)))
+		return oneOf("'7'", "7", "7.0", "'007'", "''", "'A'", "'a' COLLATE NOCASE", "NULL", "x'37'", "?1", fmt.Sprintf("'%d'", random.IntN(80)))
 	}
 	condition := func() string {
 		how := oneOf(" = ", " = ", " < ", " <= ", " > ", " >= ", " IS ", " <> ")

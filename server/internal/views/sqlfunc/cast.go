@@ -83,7 +83,8 @@ func toDecimal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if n := s.operand(args[0]); n.typ != sqlite3.NULL {
 		t := CastType{Digits: args[1].Int(), Places: args[2].Int()}
 		x, fits := t.round(n)
-		if (calculator{s, Exact}).result(ctx, x, true); !fits {
+		calculator{s, Exact}.result(ctx, x, true)
+		if !fits {
 			s.fail("%v is out of range for numeric(%d, %d); allow more digits, or CAST it to decimal", n, t.Digits, t.Places)
 		}
 	}

@@ -176,7 +176,8 @@ func scaled(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	millionths, fits := times(args[1].Int() + 6)
 	rest := (millionths%million + million) % million
 	whole := float64((millionths - rest) / million)
-	if ctx.ResultFloat(whole + float64(rest)/steps); !fits || !args[2].Bool() || math.Abs(whole) >= wholeMax {
+	ctx.ResultFloat(whole + float64(rest)/steps)
+	if !fits || !args[2].Bool() || math.Abs(whole) >= wholeMax {
 		s.fail("RANGE cannot compute exact bounds from %v; order by round(x, 6) and give the distance as a plain number, or order by CAST(x AS real)", n)
 	}
 }

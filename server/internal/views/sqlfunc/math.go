@@ -75,7 +75,8 @@ func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 		result = math.Exp(exponent.real() * math.Log1p(rate.Float()))
 	}
 	losesSign := base.sign() < 0 && exponent.compare(realNumber(exponent.real())) != 0
-	if ctx.ResultFloat(result); losesSign || !isReal(result, base.sign() == 0 || c.arithmetic != Real) {
+	ctx.ResultFloat(result)
+	if losesSign || !isReal(result, base.sign() == 0 || c.arithmetic != Real) {
 		c.fail("pow(%v, %v)"+noResult, base, exponent)
 	}
 }
@@ -110,7 +111,8 @@ func partial(name string) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		if n := s.operand(args[0]); n.typ != sqlite3.NULL {
 			result := f(n.real())
-			if ctx.ResultFloat(result); !isReal(n.real(), n.sign() == 0) || !isReal(result, name != "exp") {
+			ctx.ResultFloat(result)
+			if !isReal(n.real(), n.sign() == 0) || !isReal(result, name != "exp") {
 				s.fail("%s(%v)"+noResult, strings.TrimPrefix(name, "_firn_"), n)
 			}
 		}
@@ -120,7 +122,8 @@ func partial(name string) scalar {
 func logToBase(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if base, n, ok := s.operands(args); ok {
 		result := math.Log(n.real()) / math.Log(base.real())
-		if ctx.ResultFloat(result); base.real() == 0 || !isReal(result, true) {
+		ctx.ResultFloat(result)
+		if base.real() == 0 || !isReal(result, true) {
 			s.fail("log(%v, %v)"+noResult, base, n)
 		}
 	}

@@ -119,7 +119,8 @@ func (o *operator) compute(c calculator, ctx sqlite3.Context, a, b number) {
 	const leastNormal = 0x1p-1022 // below it, a decay is as good as 0
 	mustNotVanish := (o.symbol == "*" || o.symbol == "/") && min(math.Abs(a.real()), math.Abs(b.real())) >= leastNormal
 	f := o.reals(a.real(), b.real())
-	if ctx.ResultFloat(f); !isReal(f, !mustNotVanish) {
+	ctx.ResultFloat(f)
+	if !isReal(f, !mustNotVanish) {
 		c.fail("%v %s %v"+outsideRange, a, o.symbol, b)
 	}
 }

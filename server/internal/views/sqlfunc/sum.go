@@ -83,7 +83,8 @@ func (s *sum) resultTotal(ctx sqlite3.Context, total decimal.Fraction, exact boo
 	switch {
 	case s.binaries > 0:
 		f := s.binary.plus(total)
-		if ctx.ResultFloat(f / float64(count)); !isReal(f, true) {
+		ctx.ResultFloat(f / float64(count))
+		if !isReal(f, true) {
 			s.fail("a sum of %d reals"+outsideRange, s.values)
 		}
 	case count > 1:
@@ -118,7 +119,8 @@ func (a *average) Value(ctx sqlite3.Context) {
 const Finite = "_firn_finite"
 
 func finite(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if ctx.ResultValue(args[0]); !isReal(args[0].Float(), true) {
+	ctx.ResultValue(args[0])
+	if !isReal(args[0].Float(), true) {
 		s.fail("the sum of the reals in avg" + outsideRange)
 	}
 }
