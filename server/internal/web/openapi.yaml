@@ -2558,7 +2558,7 @@ components:
       properties:
         columns: {type: array, items: {type: string}}
         types: {type: array, items: {type: [string, 'null']}, description: 'Each column''s type: `text`, `integer`, `real`, `decimal`, `boolean`, `time`, `json` or `blob`, or null if its values have no common type'}
-        rows: {type: array, items: {type: array, items: {}}, description: 'Integers and decimals are numbers with all their digits. Times are RFC 3339 strings, and blobs are base64'}
+        rows: {type: array, items: {type: array, items: {}}, description: 'Integers and decimals are numbers with all their digits. Times are RFC 3339 strings, blobs are base64, and an infinite real is `"Infinity"` or `"-Infinity"`'}
         position: {type: integer, description: The position at which all tables were read}
         views: {type: object, additionalProperties: {$ref: "#/components/schemas/ViewUsed"}, description: 'The views that were read, by name'}
         static_types: {type: array, items: {type: [string, 'null']}, description: 'Each column''s type if it can be inferred from the statement alone, or null. Omitted if all are null'}
