@@ -115,6 +115,9 @@ func TestMessyValuesAgreeWithPostgres(t *testing.T) {
 		isClean := i%10 == 0
 		q := g.expand(map[bool]string{false: "query", true: "cleanQuery"}[isClean], 3+g.IntN(3))
 		types, want, refusal := askPostgres(t, pg, q.postgres)
+		if refusal != nil && strings.Contains(refusal.Error(), "does not exist") {
+			t.Fatalf("the grammar is wrong: %v\n%s", refusal, q.postgres)
+		}
 		got, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: q.firn, FailOnWarning: true})
 		switch {
 		case errors.Is(err, firn.ErrInvalid) && refusal != nil:
