@@ -43,7 +43,7 @@ type Options struct {
 	TokenSource func(context.Context) (string, error)
 
 	// Timeout limits how long a call takes, with all retries, and how long a read
-	// waits without progress. A query always gets [firn.SQLTimeMax]. Default 10 s.
+	// waits without progress. A query always gets its own time limit. Default 10 s.
 	Timeout time.Duration
 
 	// Outage is called when a subscription, a consumer, WatchSQL, FollowView or WaitGroup

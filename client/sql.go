@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"iter"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 
 // SQL answers one SELECT; see [firn.Views]. A query that has met its time limit is not run
 // again. While a view is first built, other nodes are asked, and the error with the progress is
-// returned within a few seconds.
+// returned within a few seconds. A node of Firn 0.6 ignores q.Timeout.
 func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
 	if err := q.Check(); err != nil {
 		return firn.SQLResult{}, err
@@ -20,18 +21,24 @@ func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, erro
 	body := wire.AppendBody(nil, &wire.SQL{Query: q})
 	return askViews(ctx, c.newViewTries(q.Consistency, ""), func(t *tries) (firn.SQLResult, error) {
 		f, err := t.begin(ctx, wire.KindSQL, body)
+		if errors.Is(err, firn.ErrUnsupported) && q.Timeout > 0 { // For Firn 0.6: its ordinary limit may be enough.
+			ordinary := wire.SQL{Query: q}
+			ordinary.Query.Timeout = 0
+			f, err = t.begin(ctx, wire.KindSQL, wire.AppendBody(nil, &ordinary))
+		}
 		if err != nil {
 			return firn.SQLResult{}, err
 		}
 		defer f.end()
-		return f.nextAnswer(ctx, t.queryDeadline())
+		return f.nextAnswer(ctx, t.queryDeadline(q.Timeout))
 	})
 }
 
 // queryDeadline leaves a query that starts now the time to meet the node's limit, whose error
 // says more than a missing answer.
-func (t *tries) queryDeadline() time.Time {
-	return time.Now().Add(max(time.Until(t.deadline), firn.SQLTimeMax+t.client.o.KeepAlive))
+func (t *tries) queryDeadline(timeout time.Duration) time.Time {
+	limit := time.Now().Add(max(timeout, firn.SQLTimeMax)).Add(t.client.o.KeepAlive)
+	return time.Now().Add(max(time.Until(t.deadline), time.Until(limit)))
 }
 
 // nextAnswer joins the frames of one answer. The deadline is for the first of them.
@@ -66,6 +73,7 @@ func (f *flow) nextAnswer(ctx context.Context, deadline time.Time) (none firn.SQ
 // was restored meanwhile. Like subscriptions, watches go to the followers in turn.
 func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
 	q = q.Clone()
+	q.Timeout = 0 // each run has the ordinary limit
 	if err := q.Check(); err != nil {
 		return failed[firn.SQLResult](err)
 	}
@@ -106,7 +114,7 @@ func (w *watching) attempt(ctx context.Context) error {
 		return err
 	}
 	defer f.end()
-	deadline := t.queryDeadline()
+	deadline := t.queryDeadline(0)
 	if err := t.awaitStart(ctx, f); err != nil {
 		return err
 	}

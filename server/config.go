@@ -95,6 +95,9 @@ type Config struct {
 	// SlowQuery is the time from which an SQL query is logged and listed; default [SlowQueryDefault].
 	SlowQuery time.Duration
 
+	// MaxQueryTime is the longest time limit that an SQL query can ask for; default [MaxQueryTimeDefault].
+	MaxQueryTime time.Duration
+
 	Logger  *slog.Logger // default slog.Default(); if it blocks, lines are queued, and then dropped
 	OnFatal func(error)  // called when the node cannot continue; see also [Node.Failed]
 }
@@ -182,6 +185,9 @@ type Member struct {
 
 // SlowQueryDefault is the default of Config.SlowQuery.
 const SlowQueryDefault = time.Second
+
+// MaxQueryTimeDefault is the default of Config.MaxQueryTime.
+const MaxQueryTimeDefault = 5 * time.Minute
 
 const cacheBytesDefault = 256 << 20
 
@@ -280,6 +286,9 @@ func (c *Config) check() error {
 	}
 	if c.SlowQuery < 0 {
 		fault("--slow-query is %v; it must be positive", c.SlowQuery)
+	}
+	if c.MaxQueryTime < 0 {
+		fault("--max-query-time is %v; it must be positive", c.MaxQueryTime)
 	}
 	if c.MaxConnections == 0 {
 		c.MaxConnections = maxConnectionsDefault

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -21,6 +22,7 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 // so a node on one builds them again at each start.
 func (n *Node) viewOptions() service.ViewOptions {
 	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, WatchFiles: n.files.Answers, Off: n.config.NoViews}
+	o.QueryTimeMax = cmp.Or(n.config.MaxQueryTime, MaxQueryTimeDefault)
 	o.Disk = schema.Disk{Free: n.diskFree, Reserve: n.config.DiskReserve, Written: &n.written}
 	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)

@@ -32,8 +32,8 @@ func newExportCommand(c *console) *cobra.Command {
 always produce the same bytes, and firn import can read them.
 
 With -o parquet, write one Parquet file to standard output. Add --into to write files
-partitioned by day to a directory or a bucket; later runs add only new events. Erasing
-or deleting events does not change files that were already exported.
+partitioned by day to a directory or a bucket; later runs add only new events. Exported
+files never change, so after an erasure each run ends with exit status 1.
 
 With --upcast, an event that cannot be upcast is exported as stored and reported on
 standard error. The export continues, and ends with exit status 1.

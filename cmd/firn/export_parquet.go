@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"time"
@@ -74,32 +75,36 @@ func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
 	if events >= progressEvents && s.terminalErr {
 		show(uint64(r.Through), uint64(r.Through)) // removes the bar
 	}
-	s.warnOfErasures(&r, q.Consistency)
 	err = s.print.Object(output.Number("events", r.Events), output.Number("files", r.Files), output.Number("bytes", r.Bytes),
 		output.Number("position", uint64(r.Through)), output.Text("history", r.History.String()))
 	if err != nil {
 		return err
 	}
-	return faultsExported(faults)
+	return errors.Join(s.checkErasures(&r, q.Consistency), faultsExported(faults))
 }
 
-// warnOfErasures warns in every run, for as long as the files may hold erased values.
-func (s *session) warnOfErasures(r *parquetout.Result, c firn.Consistency) {
+// checkErasures fails every run, for as long as the files may hold erased values. The run has added its
+// events by then, so that readers stay up to date until the export is replaced.
+func (s *session) checkErasures(r *parquetout.Result, c firn.Consistency) error {
 	var count uint64
 	var last time.Time
+	unseen := s.checkSeesAllErasures()
 	for e, err := range s.db.Erasures(s.ctx, c) {
 		switch {
+		case errors.Is(err, firn.ErrForbidden):
+			unseen = err
 		case err != nil:
-			fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", err)
+			return fmt.Errorf("the events are exported, but the check for erased values has failed: %w", err)
 		case r.MayHold(&e):
 			count, last = count+1, e.Requested
 		}
 	}
-	if err := s.checkSeesAllErasures(); err != nil {
-		fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", err)
-	}
 	if count > 0 {
-		fmt.Fprintf(s.err, "warning: the files may hold erased values: %s since this export began, the last at %s (firn erase list). Export into a new place, and delete this one\n",
+		return fmt.Errorf("the files may hold erased values: %s since this export began, the last at %s (firn erase list). Export into a new place, and delete this one",
 			plural(count, "erasure"), last.UTC().Format(time.RFC3339))
 	}
+	if unseen != nil { // no error, or every exporter would need a permission that is far stronger than read
+		_, _ = fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", unseen)
+	}
+	return nil
 }

@@ -51,7 +51,8 @@ func TestExportInto(t *testing.T) {
 	}
 	o.want(exitUsage, "Select the same events", append(toDir, "--category", "a")...)
 	o.want(exitDone, "", "erase", "--stream", "b-1", "--yes")
-	o.want(exitDone, "may hold erased values: 1 erasure", toDir...)
+	o.want(exitOther, "may hold erased values: 1 erasure", toDir...)
+	o.want(exitDone, `"events":2,`, "export", "-o", "parquet", "--into", t.TempDir())
 	if r := o.run("", "read", "--types", "A", "--no-mark"); strings.Count(r.out, "\n") != 2 || strings.Contains(r.out, "mark") {
 		t.Errorf("read --no-mark: %+v", r)
 	}

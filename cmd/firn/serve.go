@@ -104,6 +104,7 @@ See firn docs guides/operations and firn docs guides/configuration.`,
 	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, so that a node of a test ends with the test's process")
 	o.log.add(f)
 	f.DurationVar(&o.SlowQuery, "slow-query", server.SlowQueryDefault, "log SQL queries that take at least this long, and list them in firn sql --slow")
+	f.DurationVar(&o.MaxQueryTime, "max-query-time", server.MaxQueryTimeDefault, "maximum time that a SQL query can ask for with its timeout; other queries get 10s")
 	f.StringVar(&o.ID, "id", "", "permanent name of the node in its cluster")
 	flags.AddDirectory(f, &o.Dir, "dir", "", "data directory of the node")
 	f.StringVar(&o.Listen.Client, "listen", "", "address to listen on for clients")
@@ -209,6 +210,9 @@ func (o *serveOptions) checkLimits(f *pflag.FlagSet) error {
 	}
 	if o.SlowQuery <= 0 {
 		return usage("--slow-query %v is not valid; use a positive duration, such as 1s, or 1us to log every query", o.SlowQuery)
+	}
+	if o.MaxQueryTime <= 0 {
+		return usage("--max-query-time %v is not valid; use a positive duration, such as 5m", o.MaxQueryTime)
 	}
 	limits := wire.DefaultLimits()
 	for _, limit := range []struct {

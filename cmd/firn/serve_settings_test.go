@@ -108,6 +108,7 @@ func TestWrongSettings(t *testing.T) {
 		"bucket-key: key":                         "requires --bucket",
 		"log-level: loud":                         "use debug, info, warn or error",
 		"log-format: xml":                         "use text or json",
+		"max-query-time: 0s":                      "use a positive duration",
 		"slow-query: 0s":                          "use a positive duration",
 		"bucket: s3://a:HIDDEN@b/c":               "must not include credentials",
 		"http: 0.0.0.0:3":                         "is not loopback",

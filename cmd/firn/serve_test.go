@@ -104,7 +104,7 @@ func TestServeFromFlagsAndEnvironment(t *testing.T) {
 		Bootstrap:  []server.Member{{ID: "n1", Peer: "10.0.0.1:7410"}, {ID: "n2", Peer: "10.0.0.2:7410"}, {ID: "n3", Peer: "10.0.0.3:7410"}},
 		CacheBytes: 1 << 30, DiskReserve: 1 << 20, MaxConnections: 7, Insecure: true, Heartbeat: time.Second,
 		Limits: server.Limits{FrameBytes: 2 << 20, EventBytes: 512 << 10, AppendBytes: 1 << 20, AppendEvents: 100, NameBytes: 64},
-		Scrub:  server.Scrub{Rate: 32 << 20}, PurgeWithin: 24 * time.Hour, SlowQuery: time.Second,
+		Scrub:  server.Scrub{Rate: 32 << 20}, PurgeWithin: 24 * time.Hour, SlowQuery: time.Second, MaxQueryTime: 5 * time.Minute,
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)

@@ -43,9 +43,8 @@ row. -o csv prints CSV with a header, and -o parquet writes a Parquet file with 
 columns. In CSV, text that a spreadsheet would run as a formula is prefixed with ',
 unless you pass --raw.
 
-Warnings are printed on standard error, for example if a view is incomplete or the
-statement may not do what you intended. With --fail-on-warning, a warning is an error
-and no rows are printed.
+A query may run for 10 seconds. --timeout raises that, up to the node's
+--max-query-time.
 
 --watch keeps the query running until Ctrl-C. A terminal shows the latest result, and a
 pipe receives one line of JSON per result. If a node fails, the query continues on
@@ -164,6 +163,9 @@ func (c *console) readStatement(path string) (string, error) {
 }
 
 func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
+	if s.timeout > firn.SQLTimeMax {
+		q.Timeout = s.timeout
+	}
 	result, err := s.db.SQL(s.ctx, q)
 	if err != nil {
 		return err
@@ -183,7 +185,7 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 			err = tabular.CSV(s.print.W, &result)
 		}
 	case "parquet":
-		err = s.writeParquet(&result, q.FailOnWarning)
+		err = parquetout.WriteAnswer(s.out, tabular.DistinctNames(result.Columns), &result)
 	default:
 		err = s.print.Answer(&result)
 	}
@@ -203,16 +205,6 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 	}
 	s.warnAll(result.Warnings)
 	return nil
-}
-
-// writeParquet writes an answer, and adds the warnings about the file's schema to it.
-func (s *session) writeParquet(result *firn.SQLResult, failOnWarning bool) error {
-	names := tabular.DistinctNames(result.Columns)
-	result.Warnings = append(result.Warnings, parquetout.Warnings(names, result)...)
-	if i := slices.IndexFunc(result.Warnings, firn.SQLWarning.Fails); failOnWarning && i >= 0 {
-		return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", result.Warnings[i].Message)
-	}
-	return parquetout.WriteAnswer(s.out, names, result)
 }
 
 // warnAll prints warnings on standard error.

@@ -31,8 +31,8 @@ func TestSQLWarnsAfterItsReaderWentAway(t *testing.T) {
 		var errs strings.Builder
 		c := &console{out: closedPipe{}, err: &errs, env: func(string) string { return "" }, now: time.Now}
 		c.dial = c.dialCluster
-		status := run(t.Context(), []string{"sql", "SELECT * FROM orders", "--addr", o.addr, "-o", format}, c)
-		if status != exitDone || strings.Count(errs.String(), "leaves out 1 failed row") != 1 {
+		status := run(t.Context(), []string{"sql", "SELECT * FROM orders", "--allow-incomplete", "--addr", o.addr, "-o", format}, c)
+		if status != exitDone || strings.Count(errs.String(), "firn: warning:") != 1 {
 			t.Errorf("-o %s: exit %d: %s", format, status, &errs)
 		}
 	}

@@ -28,6 +28,7 @@ bootstrap:
 #log-level: info
 #log-format: json
 #slow-query: 1s
+#max-query-time: 5m
 
 # Continuous backup to object storage, the same on all nodes. Leave out the endpoint for AWS. The
 # credentials are in firn.env. The user firn must be able to read the key for encryption, which

@@ -435,7 +435,7 @@ func samples() []sample {
 		{"rewind", 39, &wire.Rewind{Group: "billing", To: firn.MomentPoint(someTime), DryRun: true}},
 		{"rewound", 39, &wire.Rewound{Rewound: firn.Rewound{From: 8577, To: 16, Redelivered: 1434}}},
 		{"wait-group", 40, &wire.WaitGroup{Group: "billing", Position: 8577}},
-		{"sql", 41, &wire.SQL{Query: firn.SQLQuery{
+		{"sql-arguments", 41, &wire.SQL{Query: firn.SQLQuery{
 			SQL: "SELECT ?, ?, ?", Args: []any{int64(-5), "open", 0.1}, At: firn.MomentPoint(someTime), Consistency: firn.Consistency{AtLeast: 8577},
 		}}},
 		{"watch-sql", 41, &wire.WatchSQL{Query: firn.SQLQuery{SQL: "SELECT :a, :b", Named: map[string]any{"b": nil, "a": []byte{0, 255}}}, Credit: 4096}},
@@ -446,6 +446,7 @@ func samples() []sample {
 		{"sql-answer", 41, &wire.SQLAnswer{Result: firn.SQLResult{
 			Columns: someColumns, Rows: [][]any{{someTime, int64(65)}}, Position: 8577, Views: []firn.ViewUsed{{Name: "permits", Version: 2, Failed: 1}},
 		}}},
+		{"sql-long-incomplete", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT 1", AllowIncomplete: true, Timeout: time.Minute}}},
 		{"sql-fail-on-warning", 41, &wire.SQL{Query: firn.SQLQuery{SQL: "SELECT ?", Args: []any{json.Number("1.10")}, FailOnWarning: true}}},
 		{"sql-answer-elapsed", 41, &wire.SQLAnswer{Result: firn.SQLResult{Position: 7, Elapsed: 1500 * time.Microsecond}}},
 		{"slow-queries", 41, &wire.Plain{Is: wire.KindSlowQueries}},

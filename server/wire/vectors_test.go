@@ -207,6 +207,9 @@ func TestUnusedFieldsAreIgnored(t *testing.T) {
 		"state-is-rounded":      &wire.StateIs{State: firn.StreamState{Stream: "cart-7", Fold: "cart", State: state}},
 		"faults-rounded":        &wire.Faults{},
 		"view-list-rounded":     &wire.ViewList{Views: []firn.View{{Name: "permits"}}},
+		"sql": &wire.SQL{Query: firn.SQLQuery{
+			SQL: "SELECT ?, ?, ?", Args: []any{int64(-5), "open", 0.1}, At: firn.MomentPoint(someTime), Consistency: firn.Consistency{AtLeast: 8577},
+		}},
 	} {
 		_, frame := readVector(t, filepath.Join(unusedFields, name+".txt"))
 		if _, got, err := read(frame); err != nil || !reflect.DeepEqual(got, want) {

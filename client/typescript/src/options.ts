@@ -40,7 +40,7 @@ const scope = { stream: text, category: text, prefix: text };
 const filters = { types: texts, typePrefixes: texts, query };
 const selection = { ...scope, ...filters, tags: texts, raw: flag, system: flag };
 const paged = { from: point, pageSize: number };
-const watchRows = { ...consistency, strict: flag, failOnWarning: flag };
+const watchRows = { ...consistency, allowIncomplete: flag, failOnWarning: flag };
 
 export const transportOptions: Known<TransportOptions> = {
   ...{ token: any, clusterId: any, timeout: number },

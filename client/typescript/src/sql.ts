@@ -15,8 +15,8 @@ export type Row = Record<string, unknown>;
 export interface SqlOptions<R = never> extends AsOf {
   /** Checks and converts each row. */
   shape?: Shape<R>;
-  /** Refuse to answer from a view with failed rows. */
-  strict?: boolean;
+  /** Answer with a warning although an event is missing from a view. */
+  allowIncomplete?: boolean;
   /** Refuse an answer that would have any warning. */
   failOnWarning?: boolean;
 }
@@ -78,13 +78,13 @@ export function captureArgs(args: SqlArgs): SqlArgs {
 }
 
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
-  const { at, local, strict, waitFor } = options;
+  const { at, local, waitFor } = options;
   refuseRevision(at, undefined);
   const body = {
     sql,
     args: encodeArgs(args),
     local,
-    strict,
+    allow_incomplete: options.allowIncomplete || undefined, // Firn 0.6 does not know it
     at: formatPoint(at, "upper"),
     wait_for: positionOf(waitFor),
     fail_on_warning: options.failOnWarning,
@@ -98,7 +98,11 @@ export async function sql<R>(
   args: SqlArgs,
   options: SqlOptions<R>,
 ) {
-  const answer = await transport.send<Answer>(request("sql", text, args, options), options);
+  const call = request("sql", text, args, options);
+  if (options.timeout !== undefined && options.timeout > queryPatienceMs) {
+    [call.patienceMs, call.queue] = [options.timeout, "sql with timeout"];
+  }
+  const answer = await transport.send<Answer>(call, options);
   const rows = rowsOf(answer, options.shape);
   for (const warning of rows.warnings) transport.warn(warning);
   return rows;

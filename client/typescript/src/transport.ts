@@ -76,6 +76,8 @@ export interface Call {
   waitMs?: number;
   /** How long the first attempt may take. Each that runs out of time doubles it. */
   patienceMs?: number;
+  /** Where it waits for its turn, instead of the queue of its route. */
+  queue?: string;
   /** A node may work on it for any time, unless the caller gives a timeout. */
   long?: boolean;
   /** Resolve with the Response as soon as it begins. */
@@ -361,7 +363,7 @@ export class Transport {
   #turns(call: Call): Turns | undefined {
     const [route = ""] = call.path.split("/");
     if (!callsShareWork || call.waitMs || call.long || route === "groups") return undefined;
-    const name = call.params?.["wait-for"] ? `${route} with waitFor` : route;
+    const name = call.queue ?? (call.params?.["wait-for"] ? `${route} with waitFor` : route);
     if (!this.#queues.has(name)) this.#queues.set(name, new Turns());
     return this.#queues.get(name);
   }

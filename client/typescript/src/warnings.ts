@@ -1,6 +1,6 @@
 /** Says that a result may be incomplete, or not what was meant. */
 export interface FirnWarning {
-  /** A name such as "failed_rows". Later releases may add kinds. */
+  /** A name such as "partial_rows". Later releases may add kinds. */
   kind: string;
   message: string;
 }

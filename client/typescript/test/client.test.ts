@@ -158,7 +158,6 @@ test("SQL values have the types of their columns", async () => {
 });
 
 test("a Decimal argument is a decimal whatever its digits", async () => {
-  const strict = { failOnWarning: true };
   for (const [digits, q] of [
     ["2", 3.5],
     ["2.0", 3.5],
@@ -166,15 +165,13 @@ test("a Decimal argument is a decimal whatever its digits", async () => {
     ["1E+2", 0.07],
     ["100000000000000000000", 7e-20],
   ] as const) {
-    assert.deepEqual(await firn.sql("SELECT 7 / ? AS q", [new Decimal(digits)], strict), [{ q }]);
+    assert.deepEqual(await firn.sql("SELECT 7 / ? AS q", [new Decimal(digits)]), [{ q }]);
   }
   assert.deepEqual(await firn.sql("SELECT 7 / ? AS q", [2]), [{ q: 3 }]);
   const args = { n: new Decimal("2") };
   const answers = firn.watch("SELECT 7 / :n AS q, 'no. ' || :n AS text LIMIT :n", args);
   assert.deepEqual((await answers.next()).value, [{ q: 3.5, text: "no. 2" }]);
   await answers.return();
-  const long = [new Decimal("89014103211118510720")];
-  await assert.rejects(firn.sql("SELECT ? + 1", long, strict), /has more digits/);
 });
 
 test("a long whole Decimal keeps its digits", async () => {
@@ -188,19 +185,37 @@ test("an incomplete answer warns", async () => {
   const view = { category: "gap", key: "$event.data.k", columns: { n: "integer" } };
   await client.declareView("gaps", view, { wait: true });
   await client.append("gap-1", [{ type: "A", data: { k: "a", n: 1 } }]);
-  const answers = client.watch("SELECT n FROM gaps");
+  const rest = { allowIncomplete: true };
+  const answers = client.watch("SELECT n FROM gaps", [], rest);
   assert.deepEqual((await answers.next()).value?.warnings, []);
 
   await client.append("gap-1", [{ type: "B", data: { n: 2 } }]);
   assert.deepEqual((await answers.next()).value, [{ n: 1 }]);
   await answers.return();
-  assert.equal((await client.sql("SELECT n FROM gaps")).views.gaps?.keyless, 1);
-  await assert.rejects(client.sql("SELECT n FROM gaps", [], { failOnWarning: true }), ProgramError);
+  assert.equal((await client.sql("SELECT n FROM gaps", [], rest)).views.gaps?.keyless, 1);
+  for (const options of [{}, { ...rest, failOnWarning: true }]) {
+    await assert.rejects(client.sql("SELECT n FROM gaps", [], options), ProgramError);
+  }
 
   await client.truncate("gap-1", { before: 1 });
   await client.decide(counter, { stream: "gap-1" }, () => []);
   await client.decide({ ...counter, onPartial: (n) => n }, { stream: "gap-1" }, () => []);
-  assert.deepEqual(kinds, ["keyless_events", "keyless_events", "partial_state"]);
+  assert.deepEqual(kinds, ["incomplete", "incomplete", "partial_state"]);
+});
+
+test("a query asks for time only with its own timeout", async (t) => {
+  const asked: number[] = [];
+  const address = await serve(t, (request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? "", "http://127.0.0.1");
+    const ms = Number.parseInt(searchParams.get("timeout") ?? "", 10);
+    if (pathname === "/v1/sql") asked.push(Math.round(ms / 10_000) * 10);
+    response.setHeader("Content-Type", "application/json");
+    response.end(JSON.stringify({ columns: [], types: [], rows: [], position: 1, views: {} }));
+  });
+  const client = new Firn(address, { onWarning() {} });
+  await client.sql("SELECT 1");
+  await client.sql("SELECT 1", [], { timeout: 120_000 });
+  assert.deepEqual(asked, [10, 120]);
 });
 
 test("failed rows reach the console once", async (t) => {
@@ -208,7 +223,7 @@ test("failed rows reach the console once", async (t) => {
   const address = await serve(t, (_, response) => {
     response.setHeader("Content-Type", "application/json");
     const warnings = [
-      { kind: "failed_rows", message: `the view v leaves out ${failed} failed rows` },
+      { kind: "incomplete", message: `the view v leaves out ${failed} failed rows` },
     ];
     response.end(
       JSON.stringify({ columns: [], types: [], rows: [], position: 1, views: {}, warnings }),

@@ -1,7 +1,6 @@
 package parquetout
 
 import (
-	"fmt"
 	"io"
 
 	"github.com/parquet-go/parquet-go"
@@ -11,11 +10,14 @@ import (
 )
 
 // WriteAnswer writes the answer to a query as one file. The names of its columns must differ.
-// Unless there are [Warnings], the schema depends only on the statement, and all values are exact.
+// All values are exact: if one cannot be, nothing is written.
 func WriteAnswer(out io.Writer, names []string, r *firn.SQLResult) error {
 	columns, types := make([]column, len(names)), make([]answerType, len(names))
 	for i, name := range names {
-		types[i] = typeFor(r.Columns[i], valuesOf(r, i))
+		var misfit any
+		if types[i], misfit = typeFor(r.Columns[i], valuesOf(r, i)); misfit != nil {
+			return errMisfit(name, misfit, types[i])
+		}
 		columns[i] = column{name, parquet.Optional(types[i].node)}
 	}
 	file := newWriter(out, columns)
@@ -35,30 +37,13 @@ func WriteAnswer(out io.Writer, names []string, r *firn.SQLResult) error {
 	return file.Close()
 }
 
-// Warnings names the columns that another answer to the same statement may write with another
-// type, and those in which [WriteAnswer] rounds a value.
-func Warnings(names []string, r *firn.SQLResult) (all []firn.SQLWarning) {
-	const advice = "write CAST(… AS text), or integer, real or decimal"
-	for i, c := range r.Columns {
-		warn := func(kind firn.SQLWarningKind, format string, args ...any) {
-			all = append(all, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf("the column %.64q ", names[i]) + fmt.Sprintf(format, args...)})
-		}
-		values := valuesOf(r, i)
-		written, scale := typeFor(c, values).name, scaleFor(c, values)
-		if static, ok := staticType(c, scale); !ok {
-			warn(firn.WarnType, "has no type that can be inferred from the statement, so it is %s in this Parquet file and may differ in the next; %s", written, advice)
-		} else if written != static.name {
-			warn(firn.WarnType, "has the value %.64s, which Parquet cannot hold as %s, so it is written as %s, unlike in other files of this statement; %s",
-				jsonapi.AppendSQLValue(nil, static.misfit(values)), static.name, written, advice)
-		}
-		if written != firn.DecimalColumn {
-			continue
-		}
-		if value := firstRounded(values, scale); value != nil {
-			warn(firn.WarnPrecision, "has values such as %v that are rounded to %d places in Parquet; write round(…, PLACES) with up to %d places, or CAST(… AS real)", value, scale, firn.LongScale)
-		}
+func errMisfit(column string, value any, t answerType) error {
+	advice := "CAST(… AS text) to keep all digits, or round(…, PLACES) or CAST(… AS real) to round"
+	if _, fits := decimalType(firn.LongScale).convert(asStatic(firn.DecimalColumn, value)); fits {
+		advice = "CAST(… AS numeric(38, 18))"
 	}
-	return all
+	return firn.Errorf(firn.ErrInvalid, "the column %.64q has the value %.110s, which does not fit its Parquet type %v; write %s",
+		column, jsonapi.AppendSQLValue(nil, value), t.node.Type(), advice)
 }
 
 // valuesOf returns the values of a column that are not NULL.

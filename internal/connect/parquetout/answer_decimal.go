@@ -19,57 +19,45 @@ var unitsLimit = powerOfTen(decimalDigits)
 
 func powerOfTen(n int) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
 
-// scaleFor returns the scale that follows from the statement, or else one that suits the values.
+// scaleFor returns the scale that follows from the statement, or else one that suits the values. A long
+// scale grows with them, because no fixed one holds every product, or a quotient close to zero.
 func scaleFor(c firn.Column, values []any) int {
+	places := 0
+	for _, value := range values {
+		if exact := exactOf(asStatic(c.StaticType, value)); exact != nil {
+			n, _ := exact.FloatPrec()
+			places = max(places, n)
+		}
+	}
 	switch {
-	case c.Scale > 0:
-		return min(c.Scale, decimalDigits)
-	case c.Type == firn.DecimalColumn && firstRounded(values, firn.ShortScale) == nil:
+	case c.Scale > 0 && c.Scale < firn.LongScale:
+		return c.Scale
+	case c.Scale == 0 && c.Type == firn.DecimalColumn && places <= firn.ShortScale:
 		return firn.ShortScale
 	}
-	return firn.LongScale
+	return min(max(c.Scale, firn.LongScale, places), decimalDigits)
 }
 
 func decimalType(scale int) answerType {
-	node, unitsPerOne := parquet.Decimal(scale, decimalDigits, parquet.FixedLenByteArrayType(decimalBytes)), powerOfTen(scale)
+	node, unitsPerOne := parquet.Decimal(scale, decimalDigits, parquet.FixedLenByteArrayType(decimalBytes)), new(big.Rat).SetInt(powerOfTen(scale))
 	return answerType{firn.DecimalColumn, node, func(value any) (parquet.Value, bool) { return toDecimal(value, unitsPerOne) }}
 }
 
-// unitsOf returns a number in units of a decimal's last place, with halves rounded away from zero;
-// nil if it is not finite.
-func unitsOf(number any, unitsPerOne *big.Int) (units *big.Int, rounded bool) {
-	exact, ok := new(big.Rat).SetString(fmt.Sprint(number))
-	if !ok {
-		return nil, false
-	}
-	units = new(big.Int).Mul(exact.Num(), unitsPerOne)
-	_, rest := units.QuoRem(units, exact.Denom(), new(big.Int))
-	if rest.Lsh(rest, 1).CmpAbs(exact.Denom()) >= 0 {
-		units.Add(units, big.NewInt(int64(exact.Sign())))
-	}
-	return units, rest.Sign() != 0
-}
-
-// firstRounded returns the first number that has more places than a scale, or nil.
-func firstRounded(numbers []any, scale int) any {
-	unitsPerOne := powerOfTen(scale)
-	for _, number := range numbers {
-		if _, rounded := unitsOf(number, unitsPerOne); rounded {
-			return number
-		}
-	}
-	return nil
-}
-
-func toDecimal(value any, unitsPerOne *big.Int) (parquet.Value, bool) {
-	var units *big.Int
+// exactOf returns nil unless a value is a finite decimal or an integer.
+func exactOf(value any) (exact *big.Rat) {
 	switch value.(type) {
 	case json.Number, int64:
-		units, _ = unitsOf(value, unitsPerOne)
+		exact, _ = new(big.Rat).SetString(fmt.Sprint(value))
 	}
-	if units == nil || units.CmpAbs(unitsLimit) >= 0 {
+	return exact
+}
+
+func toDecimal(value any, unitsPerOne *big.Rat) (parquet.Value, bool) {
+	exact := exactOf(value)
+	if exact == nil || !exact.Mul(exact, unitsPerOne).IsInt() || exact.Num().CmpAbs(unitsLimit) >= 0 {
 		return parquet.Value{}, false
 	}
+	units := exact.Num()
 	if units.Sign() < 0 { // two's complement
 		units.Add(units, new(big.Int).Lsh(big.NewInt(1), 8*decimalBytes))
 	}

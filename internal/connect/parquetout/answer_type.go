@@ -36,18 +36,19 @@ func answerTypes(scale int) []answerType {
 }
 
 // typeFor returns the type that follows from the statement. In SQLite a column of any type can
-// have any value, so it falls back on the first type that holds them all.
-func typeFor(c firn.Column, values []any) answerType {
+// have any value, so it falls back on the first type that holds them all. A decimal does not, because
+// readers would get JSON for an amount: misfit is then a value that it does not hold.
+func typeFor(c firn.Column, values []any) (_ answerType, misfit any) {
 	scale := scaleFor(c, values)
 	holdsAll := func(t answerType) bool { return t.misfit(values) == nil }
-	if t, ok := staticType(c, scale); ok && holdsAll(t) {
-		return t
+	if t, ok := staticType(c, scale); ok && (t.name == firn.DecimalColumn || holdsAll(t)) {
+		return t, t.misfit(values)
 	}
 	if t, ok := typeNamed(c.Type, scale); ok && holdsAll(t) {
-		return t
+		return t, nil
 	}
 	all := answerTypes(scale)
-	return all[slices.IndexFunc(all, holdsAll)]
+	return all[slices.IndexFunc(all, holdsAll)], nil
 }
 
 func typeNamed(name firn.ColumnType, scale int) (answerType, bool) {
@@ -80,7 +81,7 @@ func asStatic(static firn.ColumnType, value any) any {
 	switch v := value.(type) {
 	case bool, time.Time, json.RawMessage, json.Number:
 		isStoredAsIs := static == firn.TextColumn || static == firn.IntegerColumn || static == firn.RealColumn
-		if stored, err := firn.SQLValue(v); err == nil && isStoredAsIs {
+		if stored, err := firn.SQLValue(v); err == nil && isStoredAsIs && !isRounded(v, stored) {
 			return stored
 		}
 	case int64:
@@ -96,12 +97,18 @@ func asStatic(static firn.ColumnType, value any) any {
 			return json.RawMessage(v)
 		}
 		if static == firn.TimeColumn && times.LooksISO(v) {
-			if t, _, ok := times.ParseData(v, nil); ok {
+			if t, _, ok := times.ParseData(v, nil); ok && t.Nanosecond()%1000 == 0 {
 				return t
 			}
 		}
 	}
 	return value
+}
+
+// isRounded reports whether a decimal has lost digits in the number that SQL has made of it.
+func isRounded(value, stored any) bool {
+	exact := exactOf(value)
+	return exact != nil && exact.Cmp(exactOf(json.Number(fmt.Sprint(stored)))) != 0
 }
 
 // only converts the values of one Go type.

@@ -187,7 +187,9 @@ func (r *Result) MayHold(e *firn.Erasure) bool {
 	}
 	switch q := &r.query; {
 	case e.Stream == "":
-		return true
+		selected := cmp.Or(q.Stream, q.Category) // a prefix of all streams in the export
+		overlaps := func(p string) bool { return strings.HasPrefix(selected, p) || strings.HasPrefix(p, selected) }
+		return slices.ContainsFunc(e.StreamPrefixes, overlaps) || len(e.StreamPrefixes) == 0 && overlaps(e.Prefix)
 	case q.Stream != "":
 		return e.Stream == q.Stream
 	case q.Category != "" && firn.Category(e.Stream) != q.Category:

@@ -224,6 +224,9 @@ func TestMayHold(t *testing.T) {
 	}{
 		{firn.Erasure{Subject: "k:1", Finished: began}, false},
 		{firn.Erasure{Subject: "k:1"}, true},
+		{firn.Erasure{Subject: "k:1", Prefix: "b-"}, false},
+		{firn.Erasure{StreamPrefixes: []string{"b-"}}, false},
+		{firn.Erasure{StreamPrefixes: []string{"b-", "a-north-"}}, true},
 		{firn.Erasure{Stream: "a-1", Finished: began.Add(1)}, true},
 		{firn.Erasure{Stream: "b-1", Finished: began.Add(1)}, false},
 	} {

@@ -90,7 +90,7 @@ func (s *step) rows(ctx context.Context, db *server.Embedded) (any, error) {
 		return nil, fmt.Errorf("%s, not %d", dryrun.Count(n, "failure"), s.failed)
 	}
 	// The view exists, so its name is plain.
-	return query(ctx, db, firn.SQLQuery{SQL: `SELECT * FROM "` + s.subject + `" ORDER BY _key`, FailOnWarning: s.failed == 0})
+	return query(ctx, db, firn.SQLQuery{SQL: `SELECT * FROM "` + s.subject + `" ORDER BY _key`, AllowIncomplete: s.failed > 0, FailOnWarning: s.failed == 0})
 }
 
 func query(ctx context.Context, db *server.Embedded, q firn.SQLQuery) (any, error) {

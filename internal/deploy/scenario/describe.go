@@ -3,8 +3,8 @@ package scenario
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
@@ -49,6 +49,13 @@ func describe(ctx context.Context, db *server.Embedded, q *namedquery.Query, vie
 	if errors.Is(err, firn.ErrInvalid) { // a text may have to be a zone or a JSON path
 		result, err = db.SQL(ctx, q.Sample(nil))
 	}
+	if errors.Is(err, firn.ErrInvalid) { // on an empty store, running it may divide by zero
+		rowless := q.Sample(nil)
+		rowless.SQL = "SELECT * FROM (" + strings.TrimRight(rowless.SQL, "; \t\r\n") + "\n) LIMIT 0"
+		if columns, failed := db.SQL(ctx, rowless); failed == nil {
+			result, err = columns, nil
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -63,12 +70,6 @@ func describe(ctx context.Context, db *server.Embedded, q *namedquery.Query, vie
 		if c.StaticType == firn.RealColumn && c.Type != firn.RealColumn && mayReadDecimals {
 			columns[i].Type = firn.DecimalColumn
 		}
-	}
-	explained := q.Sample(nil) // on an empty store, running it may divide by zero
-	explained.SQL = "EXPLAIN QUERY PLAN " + explained.SQL
-	plan, _ := db.SQL(ctx, explained) // it fails only if the statement is an EXPLAIN itself
-	for _, w := range plan.Warnings {
-		q.Warnings = append(q.Warnings, fmt.Sprintf("query %s: %s (%s)", q.Name, w.Message, q.Place))
 	}
 	return q.SetColumns(columns)
 }

@@ -27,6 +27,8 @@ type SQLRequest struct {
 	Local           bool `json:"local,omitzero"`
 	AllowIncomplete bool `json:"allow_incomplete,omitzero"` // Answer with a warning although an event is missing from a view
 	FailOnWarning   bool `json:"fail_on_warning,omitzero"`  // Fail the query if the result would have a warning
+
+	Strict bool `json:"strict,omitzero" openapi:"-"` // For Firn 0.6: its Python client sends it with each watch. It is ignored.
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.

@@ -43,7 +43,7 @@ func writeCSV(w io.Writer, r *firn.SQLResult, text func(any) string) error {
 
 func spreadsheetText(value any) string {
 	text := Text(value)
-	if IsFormula(strings.TrimLeftFunc(text, func(r rune) bool { return isSkipped(r) || unicode.IsSpace(r) })) {
+	if isFormula(strings.TrimLeftFunc(text, func(r rune) bool { return isSkipped(r) || unicode.IsSpace(r) })) {
 		return "'" + text
 	}
 	return text
@@ -60,9 +60,9 @@ func csvField(text string) string {
 // harmless matches what begins like a formula, but is a number, a position or a dash.
 var harmless = regexp.MustCompile(`^[-+@]([0-9.]+([eE][-+]?[0-9]+)?)?$`)
 
-// IsFormula reports whether a spreadsheet may evaluate a text. Those for Chinese and Japanese also take
+// isFormula reports whether a spreadsheet may evaluate a text. Those for Chinese and Japanese also take
 // full-width signs.
-func IsFormula(s string) bool {
+func isFormula(s string) bool {
 	bare := strings.TrimFunc(s, isSkipped)
 	first, _ := utf8.DecodeRuneInString(bare)
 	return strings.ContainsRune("=+-@＝＋－＠", first) && !harmless.MatchString(bare)

@@ -25,7 +25,7 @@ type sqlPage struct {
 	Answer   *resultTable // nil: there is no query, or it has a Problem
 	Chart    *resultChart // nil: the address asks for the table
 	Failures []failedRows
-	Warnings []string // but for those of Failures
+	Warnings []string
 	Problem  error
 	Marks    marks
 	Commands commands
@@ -83,7 +83,7 @@ func (s *sqlPage) poll() string {
 		return s.address()
 	case s.Live && s.Answer != nil:
 		return s.With("await", s.Answer.Position+1)
-	case s.Live && isAny(s.Problem, firn.ErrTimeout, firn.ErrBusy, firn.ErrNotLeader):
+	case s.Live && isAny(s.Problem, firn.ErrTimeout, firn.ErrBusy, firn.ErrNotLeader, firn.ErrProgram):
 		return s.address()
 	}
 	return s.Tables.poll()
@@ -92,8 +92,11 @@ func (s *sqlPage) poll() string {
 // Waiting reports whether the answer will come by itself.
 func (s *sqlPage) Waiting() bool { return isAny(s.Problem, firn.ErrUnavailable) }
 
-func sqlRequest(query string, at firn.Point) jsonapi.SQLRequest {
-	request := jsonapi.SQLRequest{SQL: query}
+// OffersRest reports whether the query may have failed because a view is incomplete.
+func (s *sqlPage) OffersRest() bool { return !s.Incomplete && isAny(s.Problem, firn.ErrProgram) }
+
+func (a *sqlAddress) request(at firn.Point) jsonapi.SQLRequest {
+	request := jsonapi.SQLRequest{SQL: a.Query, AllowIncomplete: a.Incomplete}
 	if !at.IsZero() {
 		request.At = strconv.AppendQuote(nil, at.String())
 	}
@@ -101,9 +104,12 @@ func sqlRequest(query string, at firn.Point) jsonapi.SQLRequest {
 }
 
 func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
-	request, words := sqlRequest(s.Query, s.Point), []string{"sql"}
+	request, words := s.request(s.Point), []string{"sql"}
 	if !s.Point.IsZero() {
 		words = append(words, "--at", s.Point.String())
+	}
+	if s.Incomplete {
+		words = append(words, "--allow-incomplete")
 	}
 	var body bytes.Buffer
 	e := json.NewEncoder(&body)
@@ -118,9 +124,10 @@ func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
 		return nil, err
 	}
 	for _, w := range result.Warnings {
-		if w.Kind != firn.WarnFailedRows {
-			s.Warnings = append(s.Warnings, w.Message)
-		}
+		s.Warnings = append(s.Warnings, w.Message)
+	}
+	if !s.Incomplete { // no failed row can have changed the answer
+		return &result, nil
 	}
 	return &result, s.readFailures(v, &result)
 }

@@ -14,6 +14,8 @@ type sqlAddress struct {
 	Live  bool
 	Sort  sortOrder
 	Plot  chartChoice
+
+	Incomplete bool // the answer may lack events
 }
 
 // readSQLAddress returns an address for now, and an error, if the point in time cannot be read.
@@ -24,6 +26,7 @@ func readSQLAddress(v *visit) (a sqlAddress, err error) {
 		Sort:  parseSortOrder(v.param("sort")),
 		Plot:  chartChoice{Shown: v.param("show") == "chart", Kind: v.param("kind"), X: v.param("x"), Y: v.param("y"), By: v.param("by")},
 	}
+	a.Incomplete = v.param("incomplete") != ""
 	a.Live = v.param("live") != "" && a.At == ""
 	if a.Point, err = v.parsePoint(a.At, false); err != nil {
 		a.At = ""
@@ -35,6 +38,9 @@ func (a *sqlAddress) params() params {
 	p := params{"q": a.Query, "at": a.At, "sort": a.Sort.String(), "kind": a.Plot.Kind, "x": a.Plot.X, "y": a.Plot.Y, "by": a.Plot.By}
 	if a.Live {
 		p["live"] = 1
+	}
+	if a.Incomplete {
+		p["incomplete"] = 1
 	}
 	if a.Plot.Shown {
 		p["show"] = "chart"
@@ -53,7 +59,7 @@ func (a *sqlAddress) With(name string, value any) string {
 var endedBy = map[string][]string{
 	"at":   {"live"},
 	"live": {"at"},
-	"q":    {"sort"}, // it would overrule the new query's ORDER BY
+	"q":    {"sort", "incomplete"}, // a sort would overrule the new query's ORDER BY
 }
 
 // Without returns the parameters that a form for one of them has to keep.

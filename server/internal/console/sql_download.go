@@ -17,6 +17,9 @@ import (
 // downloadLink names the answer that the page shows, because the node keeps none.
 func downloadLink(a *sqlAddress, r *jsonapi.SQLResult) string {
 	p := params{"q": a.Query, "sort": a.Sort, "position": uint64(r.Position), "rows": rowsDigest(r)}
+	if a.Incomplete {
+		p["incomplete"] = 1
+	}
 	if !a.Point.IsZero() {
 		p["at"] = a.Point // not At, which may be relative to now
 	}
@@ -60,7 +63,7 @@ func downloadResult(v *visit) (answer, error) {
 		return nil, err
 	}
 	if result == nil {
-		current := link("download", params{"q": a.Query, "at": a.At, "sort": a.Sort, "format": extension})
+		current := link("download", params{"q": a.Query, "at": a.At, "sort": a.Sort, "incomplete": v.param("incomplete"), "format": extension})
 		links := struct{ Back, Current string }{a.address(), current}
 		return page{template: "download", data: links, status: http.StatusConflict, Title: "The result has changed", Section: "sql"}, nil
 	}
@@ -73,7 +76,7 @@ func downloadResult(v *visit) (answer, error) {
 // It first asks as the page did. Asking for the position is only the second choice, because that
 // changes now(), and a view may keep no history.
 func askAgain(v *visit, a *sqlAddress) (*jsonapi.SQLResult, error) {
-	result, err := post[jsonapi.SQLResult](v, "/v1/sql", sqlRequest(a.Query, a.Point))
+	result, err := post[jsonapi.SQLResult](v, "/v1/sql", a.request(a.Point))
 	if err != nil || v.param("position") == "" {
 		return &result, err
 	}
@@ -87,7 +90,7 @@ func askAgain(v *visit, a *sqlAddress) (*jsonapi.SQLResult, error) {
 		return &result, nil
 	}
 	if rowsDigest(&result) != digest {
-		result, err = post[jsonapi.SQLResult](v, "/v1/sql", sqlRequest(a.Query, firn.PositionPoint(shown)))
+		result, err = post[jsonapi.SQLResult](v, "/v1/sql", a.request(firn.PositionPoint(shown)))
 		if err != nil || rowsDigest(&result) != digest {
 			return nil, ignore(err, firn.ErrInvalid, firn.ErrNotFound, firn.ErrBeforeStore)
 		}

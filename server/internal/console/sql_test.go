@@ -79,8 +79,8 @@ func testSQL(u user) {
 	live := u.get(sqlPage("SELECT count(*) || ' loans' FROM loans", "&live=1")).has("2 loans")
 	u.write("loan-2", `{"sum":1}`)
 	u.write("loan-3", `{"sum":"much"}`)
-	live.poll().has("3 loans", "lacks 1 failed row of loans", "loan-3 Noted")
-	u.get("").has("View loans has 1 failed row").follow("Open view").has("lacks 1 failed row")
+	live.poll().lacks("3 loans").follow("Show the incomplete result").has("3 loans", "lacks 1 failed row of loans", "loan-3 Noted")
+	u.get("").has("View loans has 1 failed row").follow("Open view").follow("Show the incomplete result").has("lacks 1 failed row")
 	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").has("200.20")
 
 	u.define(firn.ViewDefinition, "lenders", "{view: lenders, category: loan, key: $event.data.lender, columns: {sum: text}}")

@@ -28,16 +28,21 @@ type Options struct {
 	// for its first core.
 	Urgent       bool
 	GiveWayUntil time.Time
+
+	// Once InBackground returns true, the job gives way, and all such jobs share the turns of one party.
+	InBackground func() bool
 }
+
+const backgroundParty fair.Party = "$background"
 
 // Job is one computation. Its methods are safe for concurrent use.
 type Job struct {
 	scheduler *Scheduler
 	options   Options
 	ctx       context.Context
-	party     fair.Party
 
 	mu         sync.Mutex // is held while the job is queued, which stops all its goroutines
+	party      fair.Party
 	slot, core fair.Place
 	suspended  int         // waits in progress; if > 0, it has neither slot nor core
 	stall      *time.Timer // runs only while it has a core
@@ -91,7 +96,7 @@ func (j *Job) Yield() error {
 
 func (j *Job) timeSlice() time.Duration {
 	switch {
-	case !j.core.Since().Before(j.options.GiveWayUntil):
+	case j.party != backgroundParty && !j.core.Since().Before(j.options.GiveWayUntil):
 		return TimeSlice
 	case j.scheduler.urgent.Load() > 0:
 		return TimeSlice / 50
@@ -130,6 +135,9 @@ func (j *Job) acquireSlot() {
 }
 
 func (j *Job) acquireCore() {
+	if j.options.InBackground != nil && j.options.InBackground() {
+		j.party, j.options.Urgent = backgroundParty, false
+	}
 	if j.options.Urgent {
 		j.options.Urgent = false
 		j.scheduler.urgent.Add(1)

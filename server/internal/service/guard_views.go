@@ -125,7 +125,11 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 		return firn.SQLResult{}, err
 	}
 	result, err := v.Query(ctx, q, who)
-	if err == nil && who.who != nil && who.who.FromProvider() { // the query may have waited for its turn
+	switch {
+	case err != nil || who.who == nil:
+	case q.Timeout > 0: // the query may have run for minutes
+		err = who.who.checkUnchanged(c.s.Callers.latest.Load(), c.s.machineNow())
+	case who.who.FromProvider(): // it may have waited for its turn
 		err = who.who.checkUnchanged(who.who.table, c.s.machineNow())
 	}
 	if err != nil {

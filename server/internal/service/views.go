@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -24,6 +25,8 @@ type ViewOptions struct {
 	MemoryBytes int64 // of the node, from which the limits of watches follow; default: 4 GiB
 	WatchFiles  int   // see views.Options
 
+	QueryTimeMax time.Duration // likewise; default: [firn.SQLTimeMax]
+
 	Off  bool   // it does not update them, and answers no SQL
 	Dir  string // "": a temporary directory
 	Disk schema.Disk
@@ -40,7 +43,8 @@ func (s *Service) newViews(r *Replica) *views.Views {
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
 		Cores: s.scheduler, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32, WatchFiles: o.WatchFiles,
-		Definitions: func(at firn.Position) ([]definition.Source, definition.Shapes, error) { return s.viewsAt(r.Engine, at) },
+		QueryTimeMax: cmp.Or(o.QueryTimeMax, firn.SQLTimeMax),
+		Definitions:  func(at firn.Position) ([]definition.Source, definition.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }
 

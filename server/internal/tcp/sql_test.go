@@ -99,15 +99,17 @@ func TestLongAnswersArrive(t *testing.T) {
 }
 
 func TestSlowQueryRunsOnce(t *testing.T) {
-	for _, takes := range []time.Duration{time.Second, firn.SQLTimeMax + time.Second} {
+	for takes, timeout := range map[time.Duration]time.Duration{time.Second: 0, firn.SQLTimeMax + time.Second: 0, 61 * time.Second: time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			var runs atomic.Int32
-			slow := func(firn.SQLQuery) (firn.SQLResult, error) {
-				runs.Add(1)
+			slow := func(q firn.SQLQuery) (firn.SQLResult, error) {
+				if runs.Add(1); q.Timeout != timeout {
+					t.Errorf("the node got the timeout %v, want %v", q.Timeout, timeout)
+				}
 				time.Sleep(takes)
 				return firn.SQLResult{}, firn.Errorf(firn.ErrTimeout, "the limit")
 			}
-			_, err := dialSQL(t, tcp.Options{}, &sqlNode{sql: slow}, &sqlNode{sql: slow}).SQL(t.Context(), firn.SQLQuery{})
+			_, err := dialSQL(t, tcp.Options{}, &sqlNode{sql: slow}, &sqlNode{sql: slow}).SQL(t.Context(), firn.SQLQuery{Timeout: timeout})
 			if !errors.Is(err, firn.ErrTimeout) || err.Error() != "the limit" || runs.Load() != 1 {
 				t.Errorf("a query of %v ran %d times: %v", takes, runs.Load(), err)
 			}

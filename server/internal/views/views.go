@@ -28,6 +28,8 @@ type Options struct {
 	Engine *engine.Engine
 	Dir    string // for the files; "": a temporary directory
 
+	QueryTimeMax time.Duration // the longest time limit that a query can ask for
+
 	WatchesMax int
 	WatchBytes int64 // of memory, for the answers that their clients have not taken
 	WatchFiles int   // for those that do not fit; 0: no limit
@@ -74,7 +76,8 @@ func New(o Options) *Views {
 	})
 	executor := query.NewExecutor(running, query.Options{
 		Engine: o.Engine, Files: files, Catalogs: catalogs, Readers: readers,
-		TimeMax: queryTimeMax, WatchesMax: o.WatchesMax, WatchBytes: o.WatchBytes, WatchFiles: o.WatchFiles,
+		TimeMax: queryTimeMax, LongTimeMax: o.QueryTimeMax,
+		WatchesMax: o.WatchesMax, WatchBytes: o.WatchBytes, WatchFiles: o.WatchFiles,
 		CatchUp: o.CatchUp, ReportCorruption: w.ReportCorruption, Ended: o.Ended,
 		Cores: o.Cores, Now: o.Now,
 	})

@@ -558,7 +558,7 @@ components:
     query-timeout:
       name: timeout
       in: query
-      description: How long to wait for the response to begin, at most 5 minutes. The query itself never runs for more than 10 seconds.
+      description: How long to wait for the response to begin. For `POST /v1/sql`, a timeout above 12 seconds also replaces the query's time limit of 10 seconds, up to the node's `--max-query-time`.
       schema: {type: string, default: 20s}
     long-timeout:
       name: timeout

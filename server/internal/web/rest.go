@@ -32,13 +32,17 @@ func restRoutes() (all []route) {
 // noLimit is longer than any request takes.
 const noLimit = 365 * 24 * time.Hour
 
+// queryEndTime lets a long query fail with its own error, which is final. Clients wait for half a second.
+const queryEndTime = 250 * time.Millisecond
+
 // call reads the body of a request under /v1, and has it answered here or by the leader.
 func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	r := c.Request
-	timeout, wait := c.Timeout(), c.Wait()
+	timeoutOf := c.Timeout
 	if c.Route.Is(rest.Query) {
-		timeout = c.QueryTimeout()
+		timeoutOf = c.QueryTimeout
 	}
+	timeout, wait := timeoutOf(), c.Wait()
 	c.Payloads() // a wrong value is refused before anything is done
 	if c.Err != nil {
 		return c.Err
@@ -64,6 +68,8 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	limit := timeout + wait
 	if c.Route.Is(rest.Long) && !c.Values.Has("timeout") {
 		limit = noLimit
+	} else if c.LongQueryTime() > 0 {
+		limit += queryEndTime
 	}
 	ctx, _, end := limited(r.Context(), stopping, limit)
 	defer end()
@@ -129,7 +135,7 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 }
 
 func (d *Door) handle(ctx context.Context, c *rest.Call) (any, error) {
-	if !c.Route.Is(rest.Waits) && !c.Route.Is(rest.Long) { // these would keep the room for long
+	if !c.Route.Is(rest.Waits|rest.Long) && c.LongQueryTime() == 0 { // these would keep the room for long
 		room, err := d.awaitParsing(ctx, c.Body)
 		defer room.Release()
 		if err != nil {

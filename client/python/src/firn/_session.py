@@ -82,7 +82,7 @@ class Call:
         Calls that last on purpose have none. Nor have those of groups, whose leases are running.
         """
         route = self.path.partition("/")[0]
-        if self.wait or self.long or route == "groups":
+        if self.wait or self.long or self.blocks or route == "groups":
             return None
         return f"{route} with wait_for" if (self.params or {}).get("wait-for") else route
 
@@ -190,7 +190,8 @@ class Session:
                 if (conflict := self._surveys.lineage.conflict) and (call.changes or call.takes):
                     raise final_error(errors.UnavailableError(conflict), uncertain)
                 url, began, sent = self._nodes.current, monotonic(), False
-                limit = max(min(patience, end - began - call.wait, 300), 0.05)
+                most = max(call.patience, 300) if call.path == "sql" else 300  # that a node accepts
+                limit = max(min(patience, end - began - call.wait, most), 0.05)
                 store = _ANY_STORE
                 try:
                     store = yield from self._check(url, token, min(limit, 2))

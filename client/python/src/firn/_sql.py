@@ -20,6 +20,7 @@ from .errors import from_problem
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
 
 _QUERY_SECONDS = 12  # a query may run for 10
+_TIMEOUT_MAX = 24 * 3600
 _SILENCE_SECONDS = 10  # a node sends a comment in a watch every 3
 
 
@@ -63,12 +64,14 @@ def sql(
     at: Point | None = None,
     wait_for: Position | HasPosition | None = None,
     local: bool = False,
-    strict: bool = False,
+    allow_incomplete: bool = False,
     fail_on_warning: bool = False,
+    timeout: float | None = None,
 ) -> Operation[Rows]:
     """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`.
 
-    A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
+    The query may run for 10 seconds, or for `timeout`. With `allow_incomplete`, a view that lacks an event
+    answers with a FirnWarning instead of a ProgramError.
     """
     return rows(
         session,
@@ -76,8 +79,9 @@ def sql(
         at=at,
         wait_for=wait_for,
         local=local,
-        strict=strict,
+        allow_incomplete=allow_incomplete,
         fail_on_warning=fail_on_warning,
+        timeout=timeout,
     )
 
 
@@ -88,19 +92,24 @@ def rows[R = dict[str, Any]](
     at: Point | None = None,
     wait_for: Position | HasPosition | None = None,
     local: bool = False,
-    strict: bool = False,
+    allow_incomplete: bool = False,
     fail_on_warning: bool = False,
+    timeout: float | None = None,
 ) -> Operation[Rows[R]]:
     """Like `sql`, but each row is an instance of the statement's class."""
     body = _query(statement) | present(
         at=format_point(at),
         wait_for=position_of(wait_for),
         local=local or None,
-        strict=strict or None,
+        allow_incomplete=allow_incomplete or None,
         fail_on_warning=fail_on_warning or None,
     )
     session.rely_on(at, wait_for)
-    answer = yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))
+    if timeout is not None and not 0 < timeout <= _TIMEOUT_MAX:
+        raise ValueError(f"the timeout is {timeout}; pass a positive number of seconds, up to {_TIMEOUT_MAX}")
+    call = Call("POST", "sql", body=body, patience=max(_QUERY_SECONDS, timeout or 0), timeout=timeout)
+    call.blocks = call.patience > _QUERY_SECONDS
+    answer = yield from session.call(call)
     result: Rows[R] = Rows(answer, statement.into)
     for warning in result.warnings:
         warn(warning)
@@ -112,7 +121,7 @@ def watch(
     statement: str,
     args: Args = (),
     *,
-    strict: bool = False,
+    allow_incomplete: bool = False,
     fail_on_warning: bool = False,
     stop: Stop | None = None,
 ) -> Iteration[Rows]:
@@ -120,8 +129,9 @@ def watch(
 
     `stop` is as in `follow`.
     """
+    query: Statement = Statement(statement, args)
     return watch_rows(
-        session, Statement(statement, args), strict=strict, fail_on_warning=fail_on_warning, stop=stop
+        session, query, allow_incomplete=allow_incomplete, fail_on_warning=fail_on_warning, stop=stop
     )
 
 
@@ -129,12 +139,13 @@ def watch_rows[R = dict[str, Any]](
     session: Session,
     statement: Statement[R],
     *,
-    strict: bool = False,
+    allow_incomplete: bool = False,
     fail_on_warning: bool = False,
     stop: Stop | None = None,
 ) -> Iteration[Rows[R]]:
     """Like `watch`, but each row is an instance of the statement's class."""
-    body = _query(statement) | present(strict=strict, fail_on_warning=fail_on_warning or None)
+    options = present(allow_incomplete=allow_incomplete or None, fail_on_warning=fail_on_warning or None)
+    body = _query(statement) | options
     return _watch(session, body, statement.into, stop)  # a generator would read the arguments too late
 
 

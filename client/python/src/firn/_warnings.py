@@ -7,7 +7,7 @@ _REMEMBERED_MAX = 1000
 
 
 class FirnWarning(UserWarning):
-    """A result may be incomplete, or not what was meant. `kind` is a name such as "failed_rows"."""
+    """A result may be incomplete, or not what was meant. `kind` is a name such as "partial_rows"."""
 
     def __init__(self, message: str, kind: str = "") -> None:
         super().__init__(message)

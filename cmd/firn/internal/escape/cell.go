@@ -6,8 +6,6 @@ import (
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
-
-	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
 // Invisible spells out the characters by which two names can differ unseen: those
@@ -23,14 +21,6 @@ func Cell(s string) string { return replace(s, isControl) }
 
 // Line makes one line of a message that may repeat what others wrote.
 func Line(s string) string { return Invisible(Cell(s)) }
-
-// Formula puts an apostrophe before text that a spreadsheet would evaluate.
-func Formula(s string) string {
-	if tabular.IsFormula(s) {
-		return "'" + s
-	}
-	return s
-}
 
 func replace(s string, escaped func(rune) bool) string {
 	if !strings.ContainsFunc(s, escaped) {

@@ -24,9 +24,9 @@ func TestControls(t *testing.T) {
 func TestCells(t *testing.T) {
 	for text, want := range map[string]string{
 		"order 1é": "order 1é", "a\u200b\u202e\u00a0\U000e0041": `a\u200b\u202e\u00a0\udb40\udc41`, "a\t=1\n": `a\u0009=1\u000a`,
-		"=1+1": "'=1+1", `"=1+1"`: `'"=1+1"`, "-1+A1": "'-1+A1", "@SUM(A1)": "'@SUM(A1)", "-1.5e3": "-1.5e3", "@120": "@120", "-": "-", "": "",
+		"+41 44": "+41 44", "": "",
 	} {
-		if got := Formula(Invisible(Cell(text))); got != want {
+		if got := Invisible(Cell(text)); got != want {
 			t.Errorf("%q: %s, want %s", text, got, want)
 		}
 	}

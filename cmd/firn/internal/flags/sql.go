@@ -30,7 +30,7 @@ func (o *SQL) Add(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.named, "arg", nil, "value for the named parameter :NAME, given as `NAME=VALUE`; may be repeated")
 	f.StringVar(&o.at, "at", "", "query the data as of this point in time (default: now)")
 	f.BoolVar(&o.allowIncomplete, "allow-incomplete", false, "answer with a warning although an event is missing from a view")
-	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail on any warning, except one about rounded measurements")
+	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail instead of printing a warning, such as one about partial rows")
 	o.Freshness.Add(f)
 }
 

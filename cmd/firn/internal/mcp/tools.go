@@ -137,7 +137,10 @@ var tools = []*tool{
 		about: "Run one SELECT, in SQLite's dialect with exact decimals. Each view is a table, whose column _key names the row, and " +
 			"NAME_history has its earlier rows. The table events has position, stream, category, revision, type, time, data and more: " +
 			"group it by category and type to see what the store has. See the page reference/sql.",
-		params: []param{{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam},
+		params: []param{
+			{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam,
+			{name: "allow_incomplete", kind: boolean, about: "Answer although an event is missing from a view. Tell the user that the result may be wrong."},
+		},
 	},
 	{
 		name: "outstanding", words: []string{"outstanding"},

@@ -80,10 +80,7 @@ func (p *Printer) Object(fields ...Field) error {
 // characters, which emoji and many scripts need; names and messages do not.
 func (p *Printer) Shown(name, text string) string {
 	if !slices.Contains([]string{"data", "value", "state", "had", "metadata"}, name) {
-		text = escape.Invisible(text)
-	}
-	if p.Format == "text" {
-		return escape.Formula(text)
+		return escape.Invisible(text)
 	}
 	return text
 }

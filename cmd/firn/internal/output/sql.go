@@ -19,6 +19,9 @@ func (p *Printer) Answer(r *firn.SQLResult) error {
 	for i := range names {
 		names[i] = escape.Line(names[i])
 	}
+	if p.Format == "text" { // for programs, so every column is content; see [Printer.Shown]
+		names = slices.Repeat([]string{"value"}, len(names))
+	}
 	if p.Fits() {
 		return p.fitAnswer(names, r.Rows)
 	}

@@ -33,17 +33,17 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, errBusy):
-		return firn.Errorf(firn.ErrBusy, "the query is still queued after %v: this node runs %d at once, and none while it replaces its views file; try again, or use another node", x.timeMax, RunningMax)
+		return firn.Errorf(firn.ErrBusy, "the query is still queued after %v: this node runs %d at once, and none while it replaces its views file; try again, or use another node", queue.limit, RunningMax)
 	case errors.Is(err, schema.ErrCatalogLags):
-		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", x.timeMax)
+		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", queue.limit)
 	case limited.Err() != nil && wasQueued && restarts == 0:
-		tooSlow := queue.errExceeded(fmt.Sprintf("its time limit of %v", x.timeMax))
+		tooSlow := queue.errExceeded(fmt.Sprintf("its time limit of %v", queue.limit))
 		tooSlow.Final = true
 		return tooSlow
 	case limited.Err() != nil:
-		tooSlow := firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v; narrow it, or add an index to the view", x.timeMax)
+		tooSlow := firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v; narrow it, or add an index to the view", queue.limit)
 		if restarts > 0 {
-			tooSlow = firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v in attempt %d: it restarts after each scavenge, erasure or upcaster change that affects it. Run it again when these have finished, or narrow it", x.timeMax, restarts+1)
+			tooSlow = firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v in attempt %d: it restarts after each scavenge, erasure or upcaster change that affects it, and a long query also when the node must empty the log of its views file. Run it again when these have finished, or narrow it", queue.limit, restarts+1)
 		}
 		tooSlow.Final = true
 		return tooSlow

@@ -18,10 +18,11 @@ type Options struct {
 	Catalogs *schema.Publisher
 	Readers  *Readers
 
-	TimeMax    time.Duration // of one query
-	WatchesMax int
-	WatchBytes int64 // of memory, for the answers that their clients have not taken
-	WatchFiles int   // for those that do not fit; 0: no limit
+	TimeMax     time.Duration // of a query that asks for no other limit
+	LongTimeMax time.Duration // that a query can ask for
+	WatchesMax  int
+	WatchBytes  int64 // of memory, for the answers that their clients have not taken
+	WatchFiles  int   // for those that do not fit; 0: no limit
 
 	// CatchUp returns once the engine has applied all that the cluster has committed.
 	CatchUp func(context.Context) error
@@ -42,7 +43,8 @@ type Executor struct {
 	readers  *Readers
 	cores    *cores.Scheduler
 	running  context.Context
-	timeMax  time.Duration
+
+	timeMax, longTimeMax time.Duration
 
 	catchUp          func(context.Context) error
 	reportCorruption func(*schema.Catalog, error)
@@ -59,7 +61,7 @@ func NewExecutor(running context.Context, o Options) *Executor {
 	hasRoom := func(bytes int64) bool { return o.Files.Disk().Admit(bytes, schema.BuildMarginBytes) == nil }
 	return &Executor{
 		engine: o.Engine, files: o.Files, catalogs: o.Catalogs, readers: o.Readers,
-		cores: o.Cores, running: running, timeMax: o.TimeMax,
+		cores: o.Cores, running: running, timeMax: o.TimeMax, longTimeMax: o.LongTimeMax,
 		catchUp: o.CatchUp, reportCorruption: o.ReportCorruption, ended: o.Ended, now: o.Now,
 
 		watches:    watches{max: o.WatchesMax, groups: map[watchKey][]*watchGroup{}},

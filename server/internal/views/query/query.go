@@ -100,7 +100,8 @@ func (r *run) fail(err error) {
 
 // Query answers a query. The engine must have reached the query's consistency.
 func (x *Executor) Query(caller context.Context, q firn.SQLQuery, who Caller) (result firn.SQLResult, err error) {
-	ctx, cancel := x.limited(caller)
+	limit, read := x.timeLimit(&q)
+	ctx, cancel := x.limitedTo(caller, limit)
 	defer cancel()
 	began := time.Now()
 	var first run
@@ -116,12 +117,12 @@ func (x *Executor) Query(caller context.Context, q firn.SQLQuery, who Caller) (r
 	}
 	var r *run
 	for _, err = x.current(ctx); err == nil; err = x.awaitViews(ctx, r) {
-		if result, r, err = x.attempt(ctx, &first, x.read); !errors.Is(err, errNotReady) {
+		if result, r, err = x.attempt(ctx, &first, read); !errors.Is(err, errNotReady) {
 			break
 		}
 	}
 	if err != nil {
-		return firn.SQLResult{}, x.explain(caller, ctx, q.SQL, first.restarts, err)
+		return firn.SQLResult{}, x.adviseOnLimit(x.explain(caller, ctx, q.SQL, first.restarts, err), limit)
 	}
 	return result, nil
 }
@@ -157,7 +158,9 @@ func (x *Executor) attempt(ctx context.Context, first *run, read func(context.Co
 		switch {
 		case err == nil, errors.Is(err, errNotReady):
 			return result, r, err
-		case errors.Is(r.failure, firn.ErrConflict): // events were removed while it read them
+		case errors.Is(err, errNoLongSlot):
+			r.failure, err = nil, ctx.Err()
+		case errors.Is(err, errWriterWaits), errors.Is(r.failure, firn.ErrConflict): // the latter: events were removed while it read them
 			r.failure, err = nil, ctx.Err()
 			first.restarts++
 		case errors.Is(r.failure, errNeedsOtherPlan):
@@ -172,9 +175,13 @@ func (x *Executor) attempt(ctx context.Context, first *run, read func(context.Co
 // isLocal reports whether an answer need not have all that the cluster has committed.
 func isLocal(c firn.Consistency) bool { return c.Local || c.AtLeast > 0 }
 
-// limited returns a context that ends at the time limit, or when the node stops.
+// limited returns a context that ends at the ordinary time limit, or when the node stops.
 func (x *Executor) limited(caller context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(withQueueTime(caller), x.timeMax)
+	return x.limitedTo(caller, x.timeMax)
+}
+
+func (x *Executor) limitedTo(caller context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(withQueueTime(caller, limit), limit)
 	stop := context.AfterFunc(x.running, cancel)
 	return ctx, func() { stop(); cancel() }
 }
@@ -229,7 +236,7 @@ func (x *Executor) awaitViews(ctx context.Context, r *run) error {
 		return errPaused(l, r.needs)
 	}
 	if l := waitsFor(c, ready); l != nil && errors.Is(err, context.DeadlineExceeded) {
-		return errLags(l, r.needs, x.timeMax)
+		return errLags(l, r.needs, queueTimeOf(ctx).limit)
 	}
 	return err
 }

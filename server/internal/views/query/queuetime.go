@@ -10,14 +10,18 @@ import (
 
 // queueTime adds up how long a query has waited for a slot and for cores. A nil one counts nothing.
 type queueTime struct {
-	began time.Time // when the query came
+	began time.Time     // when the query came
+	limit time.Duration // of the query, for messages
 	total atomic.Int64
 }
 
 type queueTimeKey struct{}
 
-func withQueueTime(ctx context.Context) context.Context {
-	return context.WithValue(ctx, queueTimeKey{}, &queueTime{began: time.Now()})
+func withQueueTime(ctx context.Context, limit time.Duration) context.Context {
+	if limit > firn.SQLTimeMax { // a client sends what is left of its timeout
+		limit = limit.Round(time.Second)
+	}
+	return context.WithValue(ctx, queueTimeKey{}, &queueTime{began: time.Now(), limit: limit})
 }
 
 func queueTimeOf(ctx context.Context) *queueTime {

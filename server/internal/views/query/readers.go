@@ -18,6 +18,7 @@ const (
 	reservedSlots  = 2            // run beside them, each for a user who has no other
 	watchRunsMax   = 2 * turnsMax // of watches run beside them; see [Executor.turnsFor]
 	coldQueriesMax = 4            // that read the archive run beside them; others are refused
+	longQueriesMax = 4            // run beside them, with reserved slots of their own; see [longQuery]
 
 	coldWatchRunsMax = coldQueriesMax / 2 // of those; watches try again without end, and would take all
 )
@@ -28,30 +29,45 @@ type Readers struct {
 	slots, watchSlots, coldSlots *semaphore.Weighted // a query has one slot; the writer takes all to replace the file
 	coldWatches                  *semaphore.Weighted // a watch takes one with its cold slot
 
-	mu      sync.Mutex
-	idle    []*reader
-	writing bool   // the writer may be changing the file
-	writes  uint64 // how often that has ended
+	longTurns    *fair.Semaphore // like turns
+	longSlots    *semaphore.Weighted
+	stopLongRuns context.CancelFunc // only for the holder of all watch slots
+
+	mu       sync.Mutex
+	longRuns context.Context // ends when the writer needs the long slots
+	idle     []*reader
+	writing  bool   // the writer may be changing the file
+	writes   uint64 // how often that has ended
 }
 
 // NewReaders returns an empty pool.
 func NewReaders() *Readers {
+	longRuns, stopLongRuns := context.WithCancel(context.Background())
 	return &Readers{
 		turns: fair.NewSemaphore(RunningMax, reservedSlots),
 		slots: semaphore.NewWeighted(RunningMax + reservedSlots), watchSlots: semaphore.NewWeighted(watchRunsMax),
 		coldSlots: semaphore.NewWeighted(coldQueriesMax), coldWatches: semaphore.NewWeighted(coldWatchRunsMax),
+		longTurns: fair.NewSemaphore(longQueriesMax, reservedSlots), longSlots: semaphore.NewWeighted(longQueriesMax + reservedSlots),
+		longRuns: longRuns, stopLongRuns: stopLongRuns,
 	}
 }
 
 // admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
-// when it first needs the bucket, so that it holds up no query of recent events.
+// when it first needs the bucket, so that it holds up no query of recent events. After release it
+// needs none.
 func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ context.Context, release func(), _ error) {
 	turn, err := p.awaitSlot(ctx, slots)
 	if err != nil {
 		return nil, nil, errBusy
 	}
+	var mu sync.Mutex // a long query releases its slot while it runs
 	held, isColdWatch := slots, false
 	exchange := sync.OnceValue(func() error {
+		mu.Lock()
+		defer mu.Unlock()
+		if held == nil {
+			return nil
+		}
 		if slots == p.watchSlots {
 			if isColdWatch = p.coldWatches.TryAcquire(1); !isColdWatch {
 				return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent watches that read the archive", coldWatchRunsMax)
@@ -66,7 +82,10 @@ func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 		return nil
 	})
 	release = func() {
+		mu.Lock()
+		defer mu.Unlock()
 		held.Release(1)
+		held = nil
 		turn.Release()
 		if isColdWatch {
 			p.coldWatches.Release(1)
@@ -77,10 +96,14 @@ func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 
 func (p *Readers) awaitSlot(ctx context.Context, slots *semaphore.Weighted) (turn fair.Place, err error) {
 	defer queueTimeOf(ctx).begin()()
-	if slots == p.slots {
-		if turn, err = p.turns.Acquire(ctx, fair.Of(ctx)); err != nil {
-			return turn, err
-		}
+	switch slots {
+	case p.slots:
+		turn, err = p.turns.Acquire(ctx, fair.Of(ctx))
+	case p.longSlots:
+		turn, err = p.longTurns.Acquire(ctx, fair.Of(ctx))
+	}
+	if err != nil {
+		return turn, err
 	}
 	if err = slots.Acquire(ctx, 1); err != nil {
 		turn.Release()
@@ -88,7 +111,7 @@ func (p *Readers) awaitSlot(ctx context.Context, slots *semaphore.Weighted) (tur
 	return turn, err
 }
 
-// Exclusively waits for the running queries, closes all connections, and calls use.
+// Exclusively waits for the ordinary queries, stops the long ones, closes all connections, and calls use.
 func (p *Readers) Exclusively(use func()) {
 	_ = p.watchSlots.Acquire(context.Background(), watchRunsMax)
 	defer p.watchSlots.Release(watchRunsMax)
@@ -96,6 +119,8 @@ func (p *Readers) Exclusively(use func()) {
 	defer p.slots.Release(RunningMax + reservedSlots)
 	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
 	defer p.coldSlots.Release(coldQueriesMax)
+	resume := p.stopLongQueries()
+	defer resume()
 	for r, _ := p.pop(); r != nil; r, _ = p.pop() {
 		r.close()
 	}

@@ -139,14 +139,17 @@ const (
 	TimeoutMax     = 5 * time.Minute
 )
 
-func (p *Params) Timeout() time.Duration {
+func (p *Params) Timeout() time.Duration { return p.TimeoutUpTo(TimeoutMax) }
+
+// TimeoutUpTo is Timeout for a route with another maximum.
+func (p *Params) TimeoutUpTo(most time.Duration) time.Duration {
 	text := p.Text("timeout")
 	if text == "" {
 		return timeoutDefault
 	}
 	d, err := times.ParseSpan(text)
-	if err != nil || d <= 0 || d > TimeoutMax {
-		p.Fail("timeout=%.40s is not valid; use a duration like 30s, at most %v", text, TimeoutMax)
+	if err != nil || d <= 0 || d > most {
+		p.Fail("timeout=%.40s is not valid; use a duration like 30s, at most %v", text, most)
 	}
 	return d
 }

@@ -87,7 +87,9 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 	var missing error
 	for _, field := range fields {
 		name := field.name
-		known = append(known, name)
+		if field.Tag.Get("openapi") != "-" {
+			known = append(known, name)
+		}
 		i := slices.IndexFunc(members, func(m jsonline.Member) bool { return m.Name == name })
 		if i >= 0 && field.refusesEmpty && slices.Contains([]string{`""`, "null"}, string(members[i].Value)) {
 			return invalid("%s%s is %s; set a value, or omit it", path, name, members[i].Value)
@@ -101,7 +103,7 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 		}
 	}
 	for _, m := range members {
-		if !slices.Contains(known, m.Name) {
+		if !slices.ContainsFunc(fields, func(f bodyField) bool { return f.name == m.Name }) {
 			return invalid("unknown field %.80q; valid fields are %s", path+m.Name, strings.Join(known, ", "))
 		}
 	}

@@ -82,13 +82,30 @@ func (c *Call) Wait() time.Duration {
 	return wait
 }
 
+const (
+	sqlPattern = "POST /v1/sql"
+
+	// Clients have this timeout for a query that asks for nothing, so that they get the error of its limit.
+	ordinaryQueryTimeout = firn.SQLTimeMax + 2*time.Second
+
+	queryTimeoutMax = 24 * time.Hour // the node's operator sets the real limit
+)
+
 // QueryTimeout is Timeout for SQL. Its default leaves a query its whole time, so that an endless
-// one is refused with that limit, and not with the advice to wait longer.
+// one is refused with that limit, and not with a timeout that invites a retry.
 func (c *Call) QueryTimeout() time.Duration {
-	if c.Values.Has("timeout") {
-		return c.Timeout()
+	if !c.Values.Has("timeout") {
+		return c.Timeout() + firn.SQLTimeMax
 	}
-	return c.Timeout() + firn.SQLTimeMax
+	return c.TimeoutUpTo(queryTimeoutMax)
+}
+
+// LongQueryTime returns the time limit that a query asks for; 0 for the ordinary one, and for other routes.
+func (c *Call) LongQueryTime() time.Duration {
+	if c.Route.Pattern == sqlPattern && c.Values.Has("timeout") && c.QueryTimeout() > ordinaryQueryTimeout {
+		return c.QueryTimeout()
+	}
+	return 0
 }
 
 func (c *Call) limit(otherwise int) int {

@@ -26,6 +26,7 @@ func querySQL(ctx context.Context, c *Call) (*jsonapi.SQLResult, error) {
 	if err != nil {
 		return nil, err
 	}
+	q.Timeout = c.LongQueryTime()
 	result, err := c.Guard.SQL(ctx, q)
 	if err != nil {
 		return nil, err

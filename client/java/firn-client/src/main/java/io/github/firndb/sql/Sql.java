@@ -10,6 +10,7 @@ import io.github.firndb.json.Json;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -72,9 +73,19 @@ public final class Sql {
     return with("local", true);
   }
 
-  /** Fails if a view has failed rows. */
-  public Sql strict() {
-    return with("strict", true);
+  /** Answers with a warning although an event is missing from a view. */
+  public Sql allowIncomplete() {
+    return with("allow_incomplete", true);
+  }
+
+  /** Sets the time for {@link #rows}. A long one lets the query run for more than 10 seconds. */
+  public Sql timeout(Duration timeout) {
+    if (!timeout.isPositive()) {
+      throw new IllegalArgumentException(
+          "the timeout is " + timeout + "; pass a positive duration");
+    }
+    Call timed = call.timeout(timeout).patience(Collections.max(List.of(timeout, PATIENCE)));
+    return new Sql(session, request, timeout.compareTo(PATIENCE) > 0 ? timed.blocks() : timed);
   }
 
   /** Throws a {@code ProgramException} instead of returning a result with a warning. */

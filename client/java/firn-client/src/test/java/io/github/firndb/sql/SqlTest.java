@@ -112,14 +112,14 @@ class SqlTest {
   void incompleteResultsWarnOrFail() {
     declare("broken");
     pay("broken-1", "much");
-    Sql query = db.sql("SELECT * FROM broken");
-    Rows rows = query.rows();
+    assertThatThrownBy(db.sql("SELECT * FROM broken")::rows).isInstanceOf(ProgramException.class);
+    Sql query = db.sql("SELECT * FROM broken").allowIncomplete();
+    Rows rows = query.timeout(Duration.ofHours(1)).rows();
     assertThat(rows.failed()).isEqualTo(1);
     assertThat(warnings)
         .isEqualTo(rows.warnings())
         .extracting(Warning::kind)
-        .containsExactly("failed_rows");
-    assertThatThrownBy(query.strict()::rows).isInstanceOf(ProgramException.class);
+        .containsExactly("incomplete");
     try (Watch watch = query.failOnWarning().watch()) {
       assertThatThrownBy(watch.iterator()::hasNext).isInstanceOf(ProgramException.class);
       assertThatThrownBy(watch.iterator()::hasNext).isInstanceOf(ProgramException.class);
@@ -130,7 +130,7 @@ class SqlTest {
   void watchReportsEachChangeAndEachWarningOnce() {
     declare("live");
     pay("live-0", "much");
-    try (Watch watch = db.sql("SELECT amount FROM live").watch()) {
+    try (Watch watch = db.sql("SELECT amount FROM live").allowIncomplete().watch()) {
       Iterator<Rows> results = watch.iterator();
       assertThat(results.next()).isEmpty();
       pay("live-1", 5);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Tries one call on one node after another, as long as that is safe and there is time. */
 final class RetryLoop {
   private static final long LIMIT_MIN_NANOS = 50 * Nanos.MILLISECOND;
-  private static final long LIMIT_MAX_NANOS = 300 * Nanos.SECOND; // the most that a node accepts
+  private static final long LIMIT_MAX_NANOS = 300 * Nanos.SECOND; // of a node, but for a query
   private static final long PAUSE_MIN_NANOS = 20 * Nanos.MILLISECOND;
   private static final long PAUSE_MAX_NANOS = 500 * Nanos.MILLISECOND;
 
@@ -144,7 +144,8 @@ final class RetryLoop {
 
   private long limit(long wantedNanos) {
     long left = Nanos.until(end) - Nanos.of(call.wait);
-    return Math.max(LIMIT_MIN_NANOS, Math.min(Math.min(wantedNanos, left), LIMIT_MAX_NANOS));
+    long most = call.path.equals("sql") ? Long.MAX_VALUE : LIMIT_MAX_NANOS;
+    return Math.max(LIMIT_MIN_NANOS, Math.min(Math.min(wantedNanos, left), most));
   }
 
   /** Returns whether the call is to be repeated with a new token. */
