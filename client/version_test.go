@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -51,6 +52,8 @@ func (n *versioned) serve(nc net.Conn, name string) {
 			answer = &wire.ClusterStatus{Version: n.version.Load()}
 		case wire.KindHead:
 			answer = &wire.HeadAt{}
+		case wire.KindSQL:
+			answer = &wire.SQLAnswer{}
 		case wire.KindPing:
 			answer = &wire.Plain{Is: wire.KindPong}
 		default:
@@ -119,6 +122,14 @@ func TestAnOlderNodeIsPassedOver(t *testing.T) {
 		older, current := nodeAt(command.VersionMin-1), nodeAt(command.VersionMin)
 		if err := dialVersioned(t, older, current).RemoveNode(t.Context(), "c"); err != nil || older.changes.Load() > 0 {
 			t.Errorf("got %v; the older node has %d changes", err, older.changes.Load())
+		}
+	})
+}
+
+func TestAQueryWithATimeoutWorksAtProtocolVersion1(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		if _, err := dialVersioned(t, nodeAt(command.VersionMin)).SQL(t.Context(), firn.SQLQuery{SQL: "SELECT 1", Timeout: time.Minute}); err != nil {
+			t.Error(err)
 		}
 	})
 }

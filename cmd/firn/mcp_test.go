@@ -273,8 +273,8 @@ func TestMCPContinuesLongAnswers(t *testing.T) {
 
 	// A command prints this warning after its rows.
 	o.feed("", "append", "order-2", "--type", "Placed", "--data", `{"total":"many"}`)
-	const query = `"query":"SELECT data FROM events, orders WHERE _key = stream ORDER BY position"`
-	first := a.want(false, "firn: warning: the view orders leaves out 1 failed row", "sql", "{"+query+"}")
+	const query = `"query":"SELECT data FROM events, orders WHERE _key = stream ORDER BY position","allow_incomplete":true`
+	first := a.want(false, "firn: warning: the view orders", "sql", "{"+query+"}")
 	cursor := regexp.MustCompile(`"cursor": ".*?"`).FindString(first)
 	a.want(false, "éé", "sql", "{"+query+","+cursor+"}")
 	o.feed("", "delete", "order-1", "--yes")

@@ -81,11 +81,11 @@ func testSQL(u user) {
 	u.write("loan-3", `{"sum":"much"}`)
 	live.poll().lacks("3 loans").follow("Show the incomplete result").has("3 loans", "lacks 1 failed row of loans", "loan-3 Noted")
 	u.get("").has("View loans has 1 failed row").follow("Open view").follow("Show the incomplete result").has("lacks 1 failed row")
-	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").has("200.20")
+	u.get("definitions").follow("loans").has("sum: decimal").follow("Query it").follow("Show the incomplete result").has("200.20")
 
 	u.define(firn.ViewDefinition, "lenders", "{view: lenders, category: loan, key: $event.data.lender, columns: {sum: text}}")
 	testenv.Await(u.T, "the warning", func() bool {
-		return strings.Contains(u.get(sqlPage("SELECT * FROM lenders")).html, "with a rule but no key, first loan-1/0")
+		return strings.Contains(u.get(sqlPage("SELECT * FROM lenders", "&incomplete=1")).html, "loan-1/0")
 	})
 	u.get("sql").has("events without a key")
 	u.get("").has("View lenders leaves out")

@@ -50,6 +50,14 @@ func TestLongQueries(t *testing.T) {
 		_, err := n.views.SQL(acme, firn.SQLQuery{SQL: endless, Timeout: 200 * time.Millisecond})
 		return err != nil && strings.Contains(err.Error(), "long queries at once")
 	})
+	n.tokenWith("boss")
+	db := n.dialWith("acme", "read:sale-")
+	calls.Go(func() { // it is queued until the others are cancelled
+		_, err := db.SQL(t.Context(), firn.SQLQuery{SQL: `SELECT count(*) FROM sales, generate_series(1, 1000000)`, Timeout: time.Hour})
+		if !errors.Is(err, firn.ErrForbidden) {
+			t.Errorf("a user who has lost the permission meanwhile gets %v", err)
+		}
+	})
 	testenv.Await(t, "an ordinary query of that user", func() bool {
 		_, err := n.views.SQL(acme, firn.SQLQuery{SQL: `SELECT count(*) FROM sales`})
 		return err == nil
@@ -58,6 +66,8 @@ func TestLongQueries(t *testing.T) {
 		_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: endless, Timeout: 200 * time.Millisecond})
 		return errors.Is(err, firn.ErrTimeout) && strings.Contains(err.Error(), "limit of 200ms") && strings.Contains(err.Error(), "firn sql --timeout")
 	})
+
+	n.tokenWith("acme", "read:other-")
 
 	// A purge replaces the file without waiting for their end.
 	patience, stop := context.WithTimeout(t.Context(), time.Minute)

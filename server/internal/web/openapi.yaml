@@ -1180,7 +1180,7 @@ paths:
       parameters:
         - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
         - {name: args, in: query, schema: {type: string}, description: "The query's arguments as JSON, in the same form as in SQLRequest"}
-        - {name: strict, in: query, schema: {type: boolean}, description: Fail the query if a view has failed rows}
+        - {name: allow-incomplete, in: query, schema: {type: boolean}, description: Answer with a warning although an event is missing from a view}
         - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Fail the query if the result would have a warning}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
@@ -1651,7 +1651,7 @@ components:
     query-timeout:
       name: timeout
       in: query
-      description: How long to wait for the response to begin, at most 5 minutes. The query itself never runs for more than 10 seconds.
+      description: How long to wait for the response to begin. For `POST /v1/sql`, a timeout above 12 seconds also replaces the query's time limit of 10 seconds, up to the node's `--max-query-time`.
       schema: {type: string, default: 20s}
     long-timeout:
       name: timeout
@@ -2550,7 +2550,7 @@ components:
         at: {type: [integer, string], description: 'A position, or a timestamp such as `2026-03-01`. The default is now'}
         wait_for: {type: integer, description: Run the query on this node once its views have reached this position}
         local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
-        strict: {type: boolean, description: Fail the query if a view has failed rows}
+        allow_incomplete: {type: boolean, description: Answer with a warning although an event is missing from a view}
         fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
     SQLResult:
       type: object
