@@ -54,8 +54,8 @@ func TestLongQueries(t *testing.T) {
 	db := n.dialWith("acme", "read:sale-")
 	calls.Go(func() { // it is queued until the others are cancelled
 		_, err := db.SQL(t.Context(), firn.SQLQuery{SQL: `SELECT count(*) FROM sales, generate_series(1, 1000000)`, Timeout: time.Hour})
-		if !errors.Is(err, firn.ErrForbidden) {
-			t.Errorf("a user who has lost the permission meanwhile gets %v", err)
+		if !errors.Is(err, firn.ErrUnauthenticated) {
+			t.Errorf("a user whose token was replaced meanwhile gets %v", err)
 		}
 	})
 	testenv.Await(t, "an ordinary query of that user", func() bool {
@@ -67,7 +67,7 @@ func TestLongQueries(t *testing.T) {
 		return errors.Is(err, firn.ErrTimeout) && strings.Contains(err.Error(), "limit of 200ms") && strings.Contains(err.Error(), "firn sql --timeout")
 	})
 
-	n.tokenWith("acme", "read:other-")
+	n.tokenWith("acme", "read:sale-")
 
 	// A purge replaces the file without waiting for their end.
 	patience, stop := context.WithTimeout(t.Context(), time.Minute)
