@@ -138,7 +138,10 @@ var tools = []*tool{
 			"NAME_history has its earlier rows. The table events has position, stream, category, revision, type, time, data and more: " +
 			"group it by category and type to see what the store has. " +
 			"The tables schedules, scheduled_events and parked_events have what is pending or parked. See the page reference/sql.",
-		params: []param{{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam},
+		params: []param{
+			{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam,
+			{name: "allow_incomplete", kind: boolean, about: "Answer although an event is missing from a view. Tell the user that the result may be wrong."},
+		},
 	},
 	{
 		name: "outstanding", words: []string{"outstanding"},
