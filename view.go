@@ -24,8 +24,11 @@ type Views interface {
 	SQL(ctx context.Context, q SQLQuery) (SQLResult, error)
 
 	// WatchSQL yields the answer, and yields it again whenever it has changed, at most five
-	// times a second. It ends with ctx, or with the first error. q.At must be zero. It begins with
+	// times a second. It ends with ctx, or with an error. q.At must be zero. It begins with
 	// ErrBusy if the node has reached its limit on watches.
+	//
+	// If a failure rules out a newer answer, it answers as of the last position, with [WarnIncomplete].
+	// Where it cannot, it yields the ErrProgram: discard the rows. If the loop continues, so does the watch.
 	WatchSQL(ctx context.Context, q SQLQuery) iter.Seq2[SQLResult, error]
 
 	// Views describes the views that the caller may query, sorted by name, as the node that

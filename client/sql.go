@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/rewatch"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -75,10 +76,13 @@ func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.S
 		if t.spread {
 			t.count = int(c.followed.Add(1))
 		}
-		w := watching{query: q, tries: t, yield: yield}
-		if _, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) }); err != nil {
-			yield(firn.SQLResult{}, err)
-		}
+		w := watching{query: q, tries: t}
+		rewatch.Run(ctx, yield, func(yield func(firn.SQLResult, error) bool) error {
+			w.yield, w.sum = yield, [sha256.Size]byte{}
+			t.progress()
+			_, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) })
+			return err
+		})
 	}
 }
 

@@ -18,11 +18,22 @@ const feedWait = 2 * time.Second
 // set. While nothing changes it yields an empty page every two seconds. It ends with ctx, or with
 // the first error; Options.Outage decides how long it waits for nodes and for a view that lags.
 //
+// While the view lacks an event, pages have Stopped set, and only remove erased values.
+//
 // A checkpoint is valid on one node. So the feed stays with its node until that fails.
 // The caller needs the same rights as for a query of the view.
 func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
+	return c.followView(ctx, wire.ViewFeed{View: view, Checkpoint: checkpoint})
+}
+
+// FollowIncompleteView is like [Client.FollowView], but does not stop. It removes the rows that fail.
+func (c *Client) FollowIncompleteView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
+	return c.followView(ctx, wire.ViewFeed{View: view, Checkpoint: checkpoint, AllowIncomplete: true})
+}
+
+func (c *Client) followView(ctx context.Context, first wire.ViewFeed) iter.Seq2[wire.FeedPage, error] {
 	return func(yield func(wire.FeedPage, error) bool) {
-		m := wire.ViewFeed{View: view, Checkpoint: checkpoint}
+		m := first
 		var began store
 		for address := ""; ; {
 			page, err := c.feedPage(ctx, &m, &address, &began)
@@ -32,7 +43,7 @@ func (c *Client) FollowView(ctx context.Context, view, checkpoint string) iter.S
 			if !yield(page, err) || err != nil {
 				return
 			}
-			if m.Checkpoint, m.Wait = page.Checkpoint, 0; page.CaughtUp {
+			if m.Checkpoint, m.Wait = page.Checkpoint, 0; page.CaughtUp || page.Stopped != "" {
 				m.Wait = min(feedWait, c.o.Timeout/2)
 			}
 		}

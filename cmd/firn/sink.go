@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/connect/pgsink"
 )
@@ -20,6 +21,7 @@ func newSinkCommand(c *console) *cobra.Command {
 
 func newSinkPostgresCommand(c *console) *cobra.Command {
 	var o pgsink.Options
+	var allowIncomplete bool
 	cmd := &cobra.Command{
 		Use:   "postgres VIEW --to URL",
 		Short: "Replicate a view to a PostgreSQL table",
@@ -43,7 +45,7 @@ firn docs guides/integrations.`,
 			if c.outlast(cmd); cmd.Flags().Changed("timeout") {
 				o.Patience = c.timeout
 			}
-			err := c.connected(cmd, func(s *session) error { return runSink(s, o) })
+			err := c.connected(cmd, func(s *session) error { return runSink(s, s.feed(allowIncomplete), o) })
 			if o.UntilCaughtUp {
 				return err
 			}
@@ -53,14 +55,15 @@ firn docs guides/integrations.`,
 	cmd.Flags().StringVar(&o.URL, "to", "", "database to write to, as a `URL` or as keyword=value pairs")
 	cmd.Flags().StringVar(&o.Table, "table", "", "table to write to, as `NAME` or SCHEMA.NAME (default: the view's name)")
 	cmd.Flags().BoolVar(&o.UntilCaughtUp, "until-caught-up", false, "exit once the table has caught up with the view")
+	cmd.Flags().BoolVar(&allowIncomplete, "allow-incomplete", false, allowIncompleteFeed)
 	return cmd
 }
 
-func runSink(s *session, o pgsink.Options) error {
+func runSink(s *session, feed pgsink.Feed, o pgsink.Options) error {
 	s.patience.Rest() // the client says when the cluster is lost
-	o.Note = func(text string) { fmt.Fprintf(s.err, "firn: %s\n", text) }
+	o.Note = func(text string) { fmt.Fprintf(s.err, "firn: %s\n", escape.Line(text)) }
 	o.Progress = (&sinkProgress{s: s, view: o.View, shownAt: s.now()}).show
-	status, err := pgsink.Run(s.ctx, s.db.FollowView, o)
+	status, err := pgsink.Run(s.ctx, feed, o)
 	if err != nil && !o.UntilCaughtUp {
 		return s.followed(err)
 	}
@@ -68,7 +71,7 @@ func runSink(s *session, o pgsink.Options) error {
 		return err
 	}
 	return s.print.Object(output.Text("table", status.Table), output.Number("rows", status.Total), output.Number("position", status.Position),
-		output.Number("written", status.Written), output.Number("removed", status.Removed), output.Number("altered", status.Altered),
+		output.Number("written", status.Written), output.Number("removed", status.Removed),
 		output.Number("failed", status.Gaps.Failed), output.Number("partial", status.Gaps.Partial), output.Number("keyless", status.Gaps.Keyless))
 }
 
@@ -88,6 +91,10 @@ type sinkProgress struct {
 }
 
 func (p *sinkProgress) show(st pgsink.Status) {
+	if st.Stopped != "" { // the sink has said why
+		p.caughtUp = false
+		return
+	}
 	first := st.CaughtUp && !p.caughtUp
 	moved := st.Written != p.shown.Written || st.Removed != p.shown.Removed || st.CaughtUp != p.shown.CaughtUp
 	if due := moved && p.s.now().Sub(p.shownAt) >= sinkProgressEvery; due || first {
@@ -96,7 +103,7 @@ func (p *sinkProgress) show(st pgsink.Status) {
 		if st.Staging {
 			state = fmt.Sprintf("staged %d of %s", min(st.Staged, st.Total), plural(st.Total, "row"))
 		}
-		fmt.Fprintf(p.s.err, "firn: %s: %s; written %d, removed %d, altered %d; lag %s\n", st.Table, state, st.Written, st.Removed, st.Altered, plural(st.Pending, "change"))
+		fmt.Fprintf(p.s.err, "firn: %s: %s; written %d, removed %d; lag %s\n", st.Table, state, st.Written, st.Removed, plural(st.Pending, "change"))
 	}
 	// The counts can grow with every event, so only a new kind of gap is named at once.
 	warnings := st.Gaps.Warnings(p.view)

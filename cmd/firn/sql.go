@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -234,15 +235,19 @@ func runWatch(s *session, q firn.SQLQuery) error {
 	s.patience.Rest() // the client says when the cluster is lost
 	redraw := s.terminalOut && s.print.Format == "table"
 	var shown []firn.SQLWarning
+	hasResult := false
 	for result, err := range s.db.WatchSQL(s.ctx, q) {
-		if err != nil {
+		if awaitsRepair := hasResult && errors.Is(err, firn.ErrProgram); err != nil && !awaitsRepair {
 			return s.followed(err)
 		}
-		if redraw {
+		if hasResult = true; redraw {
 			shown = nil
 			fmt.Fprint(s.out, clearScreen)
 		}
-		if err := printWatched(s.print, &result); err != nil {
+		if err != nil {
+			fmt.Fprintln(s.err, "firn: the watch has stopped until this is repaired:", escape.Line(err.Error()))
+		}
+		if err := printWatched(s.print, &result, err); err != nil {
 			return err
 		}
 		s.warnNew(result.Warnings, shown)
@@ -251,11 +256,16 @@ func runWatch(s *session, q firn.SQLQuery) error {
 	return nil
 }
 
-func printWatched(p *output.Printer, result *firn.SQLResult) (err error) {
-	if p.Format == "json" {
+func printWatched(p *output.Printer, result *firn.SQLResult, stop error) (err error) {
+	switch {
+	case p.Format == "json" && stop != nil:
+		err = p.Line(jsonapi.Error(stop))
+	case p.Format == "json":
 		err = p.Line(jsonapi.AppendSQLResult(nil, result))
-	} else if err = p.Answer(result); err == nil {
-		_, err = fmt.Fprintf(p.W, "(%s at position %d)\n", plural(uint64(len(result.Rows)), "row"), result.Position)
+	case stop == nil:
+		if err = p.Answer(result); err == nil {
+			_, err = fmt.Fprintf(p.W, "(%s at position %d)\n", plural(uint64(len(result.Rows)), "row"), result.Position)
+		}
 	}
 	if err != nil {
 		return err

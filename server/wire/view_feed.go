@@ -20,6 +20,8 @@ type ViewFeed struct {
 	Wait       time.Duration // for a change, if there is none; µs on the wire
 
 	Consistency firn.Consistency
+
+	AllowIncomplete bool `wire:"since=2"` // do not stop while the view lacks an event
 }
 
 func (*ViewFeed) Kind() Kind { return KindViewFeed }
@@ -27,7 +29,7 @@ func (*ViewFeed) Kind() Kind { return KindViewFeed }
 // FeedPage answers ViewFeed. A key occurs at most once in it.
 type FeedPage struct {
 	// Why the feed starts from the beginning with this page. If it is set, discard the rows that you have
-	Start FeedStart `json:"start,omitzero" openapi:"enum: [new, other-history, other-version, expired]"`
+	Start FeedStart `json:"start,omitzero" openapi:"enum: [new, other-history, other-version, expired, erased, resumed]"`
 
 	Columns []firn.Column `json:"columns"` // `_key`, the view's columns, `_position` and `_partial`
 	Rows    [][]any       `json:"rows"`    // New or changed rows, with values as in a SQL result
@@ -37,7 +39,7 @@ type FeedPage struct {
 	CaughtUp   bool   `json:"caught_up"` // After you apply this page, your rows match the view at the page's position
 	Pending    uint64 `json:"pending"`   // The number of changes after this page. A row may count several times
 
-	Position firn.Position `json:"position"` // The view's position when the page was read
+	Position firn.Position `json:"position"` // The view's position when the page was read, or that of your rows if the feed has stopped
 	Version  uint64        `json:"version"`  // The version of its definition
 	Total    uint64        `json:"total"`    // The number of rows in the view
 	Failed   uint64        `json:"failed"`   // Rows that are missing because they have failed
@@ -50,6 +52,11 @@ type FeedPage struct {
 
 	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
 	FirstTruncated string `json:"first_truncated,omitzero" wire:"optional"`
+
+	// Why the feed has stopped, and what to do. Until the repair, pages only remove erased values, and `pending` is 1 if more follow
+	Stopped string `json:"stopped,omitzero" wire:"since=2"`
+	// The page is part of a listing that has started with `erased`. That ends with the page whose `pending` is 0
+	Erasing bool `json:"erasing,omitzero" wire:"since=2"`
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }
@@ -63,7 +70,17 @@ func (m *FeedPage) Gaps() firn.ViewGaps {
 }
 
 // IsEmpty reports whether the page leaves the reader's rows as they are.
-func (m *FeedPage) IsEmpty() bool { return m.Start == "" && len(m.Rows) == 0 && len(m.Removed) == 0 }
+func (m *FeedPage) IsEmpty() bool {
+	return m.Start == "" && !m.Erasing && len(m.Rows)+len(m.Removed) == 0
+}
+
+// Err returns an ErrProgram if the feed has stopped, and has delivered all erasures.
+func (m *FeedPage) Err() error {
+	if m.Stopped == "" || m.Pending > 0 {
+		return nil
+	}
+	return firn.Errorf(firn.ErrProgram, "%s", m.Stopped)
+}
 
 // FeedStart is a reason for a feed to start with all rows.
 type FeedStart string
@@ -74,6 +91,8 @@ const (
 	FeedOtherHistory FeedStart = "other-history"
 	FeedOtherVersion FeedStart = "other-version"
 	FeedExpired      FeedStart = "expired"
+	FeedErased       FeedStart = "erased"
+	FeedResumed      FeedStart = "resumed"
 )
 
 // Explain returns the reason for people.
@@ -87,6 +106,10 @@ func (s FeedStart) Explain() string {
 		return "the view has another version"
 	case FeedExpired:
 		return "the checkpoint is too old, or from another node, an earlier build or other permissions"
+	case FeedErased:
+		return "events were erased while the feed is stopped"
+	case FeedResumed:
+		return "the feed continues after a stop"
 	}
 	return string(s)
 }

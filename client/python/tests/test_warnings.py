@@ -38,6 +38,22 @@ def test_an_incomplete_answer_warns(db: Firn, url: str) -> None:
         next(db.watch(statement, fail_on_warning=True))
 
 
+def test_a_watch_outlasts_a_failure(db: Firn) -> None:
+    db.declare_view("stops", "{view: stops, category: stop, history: false, columns: {n: integer}}")
+    db.append(NewEvent("stop-1", "A", {"n": 1}))
+    answers = db.watch("SELECT n FROM stops")
+    assert next(answers).error is None
+
+    db.append(NewEvent("stop-2", "A", {"n": "many"}))
+    stopped = next(answers)
+    assert isinstance(stopped.error, firn.ProgramError)
+    with pytest.raises(firn.ProgramError, match="stops"):
+        list(stopped)
+    db.delete("stop-2")
+    assert next(answers) == [{"n": 1}]
+    answers.close()
+
+
 def test_a_decimal_argument_is_one_whatever_its_digits(db: Firn) -> None:
     for digits, want in {"2": 3.5, "2.0": 3.5, "-2": -3.5, "1E+2": 0.07, "1" + "0" * 20: 7e-20}.items():
         assert db.sql("SELECT 7 / ? AS q", [Decimal(digits)], fail_on_warning=True) == [{"q": want}]

@@ -1,8 +1,8 @@
-import { DecodeError, errorOf, InvalidError } from "./errors.js";
+import { DecodeError, errorOf, InvalidError, ProgramError } from "./errors.js";
 import { comparable, Decimal, isObject, parseJson, setField } from "./json.js";
 import { refuseRevision } from "./read.js";
 import { asStored, decodeAs, Field, pointer, type Shape } from "./shape.js";
-import { backOff, exactDate, formatPoint } from "./time.js";
+import { backOff, exactDate, formatPoint, pause } from "./time.js";
 import type { Call, Transport } from "./transport.js";
 import type { AsOf, Position } from "./types.js";
 import type { FirnWarning } from "./warnings.js";
@@ -44,7 +44,11 @@ interface About {
 }
 
 /** An array of rows that also describes the answer. */
-export type Rows<R = Row> = R[] & About;
+export type Rows<R = Row> = R[] &
+  About & {
+    /** Set if a watch has no answer until a view is repaired. Any other use then throws it. */
+    error?: ProgramError;
+  };
 
 type Answer = Omit<About, "warnings" | "elapsedMs" | "checkpointTime"> & {
   checkpoint_time?: string;
@@ -54,6 +58,7 @@ type Answer = Omit<About, "warnings" | "elapsedMs" | "checkpointTime"> & {
 };
 
 const queryPatienceMs = 11_000; // a query may run for 10 s
+const repairPauseMs = 1000;
 const silenceMaxMs = 10_000; // a node sends a comment every 3 s
 
 /** Writes a whole Decimal as `100e0`, because the node takes `100` for an integer. */
@@ -114,8 +119,8 @@ export async function* watch<R>(
   let { waitFor, local } = options;
   let previous: string | undefined;
   let warned: string[] = [];
-  try {
-    for (;;) {
+  for (;;) {
+    try {
       const call = {
         ...request("sql/watch", text, args, { ...options, waitFor, local }),
         streaming: true,
@@ -143,10 +148,24 @@ export async function* watch<R>(
       }
       if (!renews && !signal?.aborted) await transport.leave(response);
       await backOff(5, signal);
+    } catch (error) {
+      if (signal?.aborted) return;
+      if (previous === undefined || !(error instanceof ProgramError)) throw error;
+      if (error.message !== previous) yield noRows<R>(error);
+      previous = error.message;
+      await pause(repairPauseMs, signal);
     }
-  } catch (error) {
-    if (!signal?.aborted) throw error;
   }
+}
+
+/** Takes the place of rows, and cannot pass for an empty result. */
+function noRows<R>(error: ProgramError): Rows<R> {
+  const get = (_: object, name: string | symbol) => {
+    if (name === "error") return error;
+    if (name !== "then") throw error; // which `yield` looks for
+    return undefined;
+  };
+  return new Proxy({}, { get }) as Rows<R>;
 }
 
 /** Yields server-sent events until the connection ends, breaks or falls silent. */

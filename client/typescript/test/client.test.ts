@@ -157,6 +157,22 @@ test("SQL values have the types of their columns", async () => {
   await assert.rejects(firn.sql("SELECT 1 AS a, 2 AS a"), InvalidError);
 });
 
+test("a watch outlasts a failure", async () => {
+  const view = { category: "stop", history: false, columns: { n: "integer" } };
+  await firn.declareView("stops", view, { wait: true });
+  await firn.append("stop-1", [{ type: "A", data: { n: 1 } }]);
+  const answers = firn.watch("SELECT n FROM stops");
+  assert.equal((await answers.next()).value?.error, undefined);
+
+  await firn.append("stop-2", [{ type: "A", data: { n: "many" } }]);
+  const { value: stopped } = await answers.next();
+  assert.ok(stopped?.error instanceof ProgramError);
+  assert.throws(() => stopped.length, ProgramError);
+  await firn.delete("stop-2");
+  assert.deepEqual((await answers.next()).value, [{ n: 1 }]);
+  await answers.return();
+});
+
 test("a Decimal argument is a decimal whatever its digits", async () => {
   const strict = { failOnWarning: true };
   for (const [digits, q] of [

@@ -2,15 +2,14 @@ package pgsink
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -19,8 +18,7 @@ type batch struct {
 	columns columns
 	values  [][]any // by column, then by row
 	removed []any
-	altered []string // what was done to values that PostgreSQL cannot hold
-	unique  columns  // to clear before the rows are written; see unique.go
+	unique  columns // to clear before the rows are written; see unique.go
 }
 
 func newBatch(page *wire.FeedPage) (_ *batch, err error) {
@@ -34,53 +32,12 @@ func newBatch(page *wire.FeedPage) (_ *batch, err error) {
 			b.values[i][n] = row[i]
 		}
 	}
-	for i := range b.values {
-		for n, value := range b.values[i] {
-			if fit, changed := withoutNUL(value, i == 0); changed {
-				b.values[i][n] = fit
-				b.alter(i, n, "has NUL characters, which are written as U+FFFD")
-			}
-		}
-	}
 	for _, key := range page.Removed {
-		fit, _ := withoutNUL(key, true)
-		b.removed = append(b.removed, fit)
+		if !strings.Contains(key, "\x00") { // no table has such a key
+			b.removed = append(b.removed, key)
+		}
 	}
 	return b, nil
-}
-
-// alter notes a change of a value. It names the row by its position, since keys may be personal data.
-func (b *batch) alter(column, row int, what string) {
-	position := b.values[len(b.values)-2][row]
-	b.altered = append(b.altered, fmt.Sprintf("%s of the row with _position %v %s", quoted(b.columns[column].name), position, what))
-}
-
-var jsonEscape = regexp.MustCompile(`\\(?:u0000|.)`)
-
-// withoutNUL replaces the one character that PostgreSQL's text and jsonb cannot hold. A key also
-// gets a hash, so that it stays unique.
-func withoutNUL(value any, isKey bool) (_ any, changed bool) {
-	switch v := value.(type) {
-	case string:
-		if !strings.Contains(v, "\x00") {
-			break
-		}
-		fit := strings.ReplaceAll(v, "\x00", "\uFFFD")
-		if sum := sha256.Sum256([]byte(v)); isKey {
-			fit = fmt.Sprintf("%s#%x", fit, sum[:8])
-		}
-		return fit, true
-	case json.RawMessage:
-		fit := jsonEscape.ReplaceAllFunc(v, func(escape []byte) []byte {
-			if string(escape) != `\u0000` {
-				return escape
-			}
-			changed = true
-			return []byte(`\ufffd`)
-		})
-		return json.RawMessage(fit), changed
-	}
-	return value, false
 }
 
 func (b *batch) writeTo(ctx context.Context, db *database, t table, staging bool) error {
@@ -111,26 +68,27 @@ func (b *batch) writeTo(ctx context.Context, db *database, t table, staging bool
 	return db.exec(ctx, fmt.Sprintf("INSERT INTO %s (%s) SELECT %s %s", target, b.columns.list("%[1]s"), b.columns.list("unnest($%[3]d::%[2]s[])"), onConflict), arrays...)
 }
 
-// dropRefused makes NULL of the values that their column's type does not take, such as JSON with
-// half a surrogate pair. It lets PostgreSQL judge, and halves a column until it has found them.
-func (b *batch) dropRefused(ctx context.Context, db *database) (err error) {
+// findRefused returns an error for the first value that its column's type does not take, such as text
+// with a NUL character. It lets PostgreSQL decide, and halves a column until it has found the value.
+// It names the row by its position, since keys may be personal data.
+func (b *batch) findRefused(ctx context.Context, db *database) (err error) {
 	var search func(column, from, end int) error
 	search = func(column, from, end int) error {
-		err := db.exec(ctx, "SELECT cardinality($1::"+b.columns[column].typ+"[])", array(b.values[column][from:end]))
+		c := b.columns[column]
+		err := db.exec(ctx, "SELECT cardinality($1::"+c.typ+"[])", array(b.values[column][from:end]))
 		if !isAboutValue(err) {
 			return err
 		}
 		if end-from == 1 {
-			b.values[column][from] = nil
-			b.alter(column, from, fmt.Sprintf("is written as NULL, because PostgreSQL refuses it as %s (SQLSTATE %s)", b.columns[column].typ, stateOf(err)))
-			return nil
+			return firn.Errorf(firn.ErrProgram, "PostgreSQL cannot store %s of the row with _position %v as %s (SQLSTATE %s), such as a NUL character or a huge number; "+
+				"nothing is lost: append a correction, or change the view's rule, and start the sink again", quoted(c.name), b.values[len(b.values)-2][from], c.typ, stateOf(err))
 		}
 		if err := search(column, from, (from+end)/2); err != nil {
 			return err
 		}
 		return search(column, (from+end)/2, end)
 	}
-	for column := 1; column < len(b.values) && err == nil; column++ {
+	for column := 0; column < len(b.values) && err == nil; column++ {
 		err = search(column, 0, len(b.values[column]))
 	}
 	return err

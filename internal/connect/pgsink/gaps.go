@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/wire"
 )
 
 // addGapColumns gives firn_sinks the counts of what each table lacks. They are NULL until a sink
@@ -21,16 +22,14 @@ func (s *sink) prepareGaps(ctx context.Context) error {
 	}
 	exist, isOwner := rows[0][0] == "t", rows[0][1] == "t"
 	s.storesGaps, s.storedGaps = exist || isOwner, nil
-	add := fmt.Sprintf(addGapColumns, s.table.claims())
-	switch {
-	case exist:
-	case isOwner:
-		return s.db.script(ctx, add)
-	case s.run == 0:
-		s.Note(fmt.Sprintf("warning: %s cannot show whether rows are missing; have its owner run this, and start the sink again:\n  %s", claimsTable, add))
+	if exist || !isOwner {
+		return nil
 	}
-	return nil
+	return s.db.script(ctx, fmt.Sprintf(addGapColumns, s.table.claims()))
 }
+
+// showsGaps reports whether a page's counts belong into firn_sinks.
+func showsGaps(page *wire.FeedPage) bool { return page.CaughtUp || page.Stopped != "" }
 
 // gapsDiffer reports whether firn_sinks may have other counts than these.
 func (s *sink) gapsDiffer(gaps firn.ViewGaps) bool {

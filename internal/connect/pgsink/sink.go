@@ -5,15 +5,19 @@
 // has caught up, one transaction makes the user's table equal to it (table.go). The user's table
 // is never dropped or renamed, so what depends on it stays.
 //
+// While the feed has stopped, its pages only remove erased values, and the table's position stays.
+//
 // Nothing outlasts a transaction in the session: no prepared statement, lock or setting. So the
 // sink works through a pooler in transaction mode.
 package pgsink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
+	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -42,13 +46,13 @@ type Status struct {
 	Table   string // with its schema, as in SQL
 	Written uint64 // rows of the feed
 	Removed uint64
-	Altered uint64 // values that PostgreSQL cannot hold as they are
 
 	Staging bool   // the user's table waits for all rows
 	Staged  uint64 // rows of this run that went to the staging table since the feed has started
 
 	// Of the last page.
 	CaughtUp       bool
+	Stopped        string
 	Position       firn.Position
 	Pending, Total uint64
 	Gaps           firn.ViewGaps
@@ -138,6 +142,10 @@ func (s *sink) attempt(ctx context.Context) error {
 		checkpoint = ""
 	}
 	for page, err := range readAhead(ctx, s.feed, s.View, checkpoint) {
+		if s.rereads && page.Stopped != "" { // only the stored checkpoint knows which erasures the table lacks
+			s.rereads = false
+			return errMoved
+		}
 		began := time.Now()
 		if err == nil {
 			err = s.write(ctx, &page)
@@ -147,8 +155,9 @@ func (s *sink) attempt(ctx context.Context) error {
 		}
 		s.awaySince, s.rereads = time.Time{}, false
 		s.db.answerTime = s.answerTime(time.Since(began))
-		if s.Progress(s.status); page.CaughtUp && s.UntilCaughtUp {
-			return nil
+		s.Progress(s.status)
+		if isLast := page.CaughtUp || page.Err() != nil; isLast && s.UntilCaughtUp {
+			return page.Err()
 		}
 	}
 	return ctx.Err()
@@ -182,7 +191,7 @@ func readAhead(ctx context.Context, feed Feed, view, checkpoint string) iter.Seq
 	}
 }
 
-// write commits a page. If PostgreSQL refuses values, it writes the page without them.
+// write commits a page.
 func (s *sink) write(ctx context.Context, page *wire.FeedPage) error {
 	if page.Start != "" && page.Start != wire.FeedNew {
 		s.Note(fmt.Sprintf("reading all rows again, because %s; %s keeps its rows meanwhile", page.Start.Explain(), s.table))
@@ -197,27 +206,42 @@ func (s *sink) write(ctx context.Context, page *wire.FeedPage) error {
 	next := s.stored
 	commit := func() (err error) { next, err = s.apply(ctx, page, b); return err }
 	if err = s.db.transact(ctx, commit); isAboutValue(err) {
-		if err = b.dropRefused(ctx, s.db); err == nil {
-			err = s.db.transact(ctx, commit)
-		}
+		return cmp.Or(b.findRefused(ctx, s.db), err)
 	}
 	if isCollision(err) {
 		if b.unique, err = s.clearableColumns(ctx, b.columns); err == nil {
 			err = s.db.transact(ctx, commit)
 		}
 	}
-	if isCollision(err) && !page.CaughtUp && !next.staging {
+	if isCollision(err) && !showsGaps(page) && !next.staging {
 		return errCollision
 	}
 	if err != nil {
 		return err
 	}
 	s.stored = next
-	if page.CaughtUp {
+	if showsGaps(page) {
 		s.storedGaps = new(page.Gaps())
 	}
-	s.count(page, b)
+	s.count(page)
 	return nil
+}
+
+// prepareStopped reports whether the user's table has rows of the view, which the page may erase.
+// It drops a staging table that has lost its listing, since that would keep erased values.
+func (s *sink) prepareStopped(ctx context.Context, page *wire.FeedPage, next *claim) (erases bool, _ error) {
+	rows, err := s.db.query(ctx, "SELECT columns <> '{}' AND to_regclass($2) IS NOT NULL FROM "+s.table.claims()+" WHERE table_name = $1", s.table.name, s.table.String())
+	if err != nil {
+		return false, err
+	}
+	if next.staging && !page.Erasing {
+		next.staging, err = false, s.db.script(ctx, "DROP TABLE "+s.table.target(true))
+	}
+	if err != nil || rows[0][0] == "t" {
+		return true, err
+	}
+	next.checkpoint = ""
+	return false, s.db.exec(ctx, "UPDATE "+s.table.claims()+" SET checkpoint = '', staging = $2 WHERE table_name = $1", s.table.name, strconv.FormatBool(next.staging))
 }
 
 // apply writes a page in a transaction, and returns the claim that it has stored.
@@ -227,10 +251,20 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 	if page.CaughtUp {
 		next.position = page.Position
 	}
-	hasNewGaps := page.CaughtUp && s.gapsDiffer(page.Gaps())
+	hasNewGaps := showsGaps(page) && s.gapsDiffer(page.Gaps())
 	unchanged := page.IsEmpty() && next == s.stored && !hasNewGaps
 	if err := s.fence(ctx, !unchanged); err != nil || unchanged {
 		return next, err
+	}
+	if hasNewGaps {
+		if err := s.saveGaps(ctx, page.Gaps()); err != nil {
+			return next, err
+		}
+	}
+	if page.Stopped != "" {
+		if erases, err := s.prepareStopped(ctx, page, &next); err != nil || !erases {
+			return next, err
+		}
 	}
 	if page.Start != "" {
 		if err := s.beginStaging(ctx, b.columns); err != nil {
@@ -246,7 +280,7 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 	if err := b.writeTo(ctx, s.db, s.table, next.staging); err != nil {
 		return next, err
 	}
-	if next.staging && page.CaughtUp {
+	if hasAllRows := page.CaughtUp || page.Err() != nil; next.staging && hasAllRows {
 		s.db.answerTime += time.Duration(page.Total) * answerTimePerRow
 		if err := s.clearUnique(ctx, b, true); err != nil {
 			return next, err
@@ -256,24 +290,15 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 		}
 		next.staging = false
 	}
-	if hasNewGaps {
-		if err := s.saveGaps(ctx, page.Gaps()); err != nil {
-			return next, err
-		}
-	}
 	return next, s.save(ctx, next)
 }
 
-// alteredNoted is how many altered values are named. The others are only counted.
-const alteredNoted = 10
-
-func (s *sink) count(page *wire.FeedPage, b *batch) {
+func (s *sink) count(page *wire.FeedPage) {
 	st := &s.status
-	for _, what := range b.altered {
-		if st.Altered++; st.Altered <= alteredNoted {
-			s.Note("warning: " + what)
-		}
+	if page.Stopped != "" && page.Stopped != st.Stopped && !s.UntilCaughtUp {
+		s.Note(page.Stopped + "; until then, " + st.Table + " only loses erased values")
 	}
+	st.Stopped = page.Stopped
 	if page.Start != "" {
 		st.Staged = 0
 	}

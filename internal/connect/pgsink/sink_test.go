@@ -144,19 +144,61 @@ func TestValuesAndNames(t *testing.T) {
   columns: {'a"; --%s': text, r: real, d: decimal(3), at: time, j: json}}`)
 	const odd = `NULL", \ {'}`
 	w.set("note-1", `{"k": "", "a\"; --%s": `+jsonText(odd)+`, "r": 1e-7, "d": "12.5", "at": "2026-03-01T01:00:00.000001+01:00", "j": ["\\u0000"]}`)
-	w.set("note-2", `{"k": "a\u0000", "a\"; --%s": "x\u0000y", "at": "0000-02-29", "j": {"\u0000": 1}}`)
-	w.set("note-3", `{"k": "a\ufffd", "r": 2, "j": [1e999999]}`)
+	w.set("note-2", `{"k": "a", "at": "0000-02-29"}`)
 	const table = `My "s".it's`
 	w.catchUp("--table", table).Want(t, 4, "schema")
 	w.sql(`CREATE SCHEMA "My ""s"""; SET search_path = "My ""s"""; SET timezone = 'UTC'`)
-	w.catchUp("--table", table).Want(t, 0, `"altered":4`, "NUL characters", `"j" of the row with _position`, "written as NULL")
-	w.want(`SELECT left(_key, 3), "a""; --%s", r, d, at, j FROM "it's" ORDER BY _position`,
-		"|"+odd+`|1e-07|12.500|2026-03-01 00:00:00.000001+00|["\\u0000"]`+"\n"+
-			"a\ufffd#|x\ufffdy|||0001-02-29 00:00:00+00 BC|{\"\ufffd\": 1}\n"+
-			"a\ufffd||2|||")
-	w.firn("delete", "note-2", "--yes").Want(t, 0)
+	w.catchUp("--table", table).Want(t, 0)
+	w.want(`SELECT _key, "a""; --%s", r, d, at, j FROM "it's" ORDER BY _position`,
+		"|"+odd+`|1e-07|12.500|2026-03-01 00:00:00.000001+00|["\\u0000"]`+"\na||||0001-02-29 00:00:00+00 BC|")
+
+	for data, column := range map[string]string{
+		`{"k": "a\u0000"}`:                    `"_key"`,
+		`{"k": "b", "a\"; --%s": "x\u0000y"}`: `--%s"`,
+		`{"k": "b", "j": {"\u0000": 1}}`:      `"j"`,
+		`{"k": "b", "j": [1e999999]}`:         `"j"`,
+	} {
+		w.set("note-3", data)
+		w.catchUp("--table", table).Want(t, 1, "cannot store", column+" of the row with _position")
+		w.firn("delete", "note-3", "--yes").Want(t, 0)
+	}
 	w.catchUp("--table", table).Want(t, 0)
 	w.want(`SELECT count(*) FROM "it's"`, "2")
+}
+
+func TestStopsBeforeAFailure(t *testing.T) {
+	t.Parallel()
+	for name, source := range map[string]string{"by stream": notes, "by key": "{view: notes, category: note, key: $event.stream, columns: {text: text, n: integer}}"} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.define(source)
+			w.fill(3, "a")
+			w.catchUp().Want(t, 0)
+			const rows = "SELECT string_agg(_key || '=' || n, ' ' ORDER BY _key) FROM notes"
+			position := w.sql("SELECT position FROM firn_sinks")
+			w.set("note-0", `{"n": "x"}`)
+			w.set("note-1", `{"n": 10}`)
+			w.catchUp().Want(t, 1, "note-0/1", "firn view failures notes")
+			w.catchUp("--table", "late").Want(t, 1, "note-0/1")
+			w.firn("view", "rebuild", "notes", "--wait")
+			w.catchUp().Want(t, 1, "note-0/1")
+			w.want(rows, "note-0=0 note-1=1 note-2=2")
+			w.want("SELECT to_regclass('late')", "")
+
+			sink := w.start()
+			w.awaitNote(sink, "has stopped")
+			must(w.db.Erase(t.Context(), firn.EraseRequest{Stream: "note-2", Purge: true}))
+			testenv.Await(t, "the erasure", func() bool { return w.sql(rows) == "note-0=0 note-1=1" })
+			w.want("SELECT position, failed_rows FROM firn_sinks WHERE table_name = 'notes'", position+"|1")
+
+			w.firn("delete", "note-0", "--yes").Want(t, 0)
+			w.awaitEqual()
+			w.catchUp("--table", "late").Want(t, 0, `"rows":1,`)
+			if n := strings.Count(sink.log.String(), "has stopped"); n != 1 {
+				t.Errorf("the sink has reported the stop %d times", n)
+			}
+		})
+	}
 }
 
 func TestRefusals(t *testing.T) {
@@ -198,19 +240,19 @@ func TestGapsAreCounted(t *testing.T) {
 	w.want(counts, "0|0|0")
 
 	w.set("note-2", `{}`) // changes no row
-	w.catchUp().Want(t, 0, `"keyless":1`, "warning")
+	w.catchUp().Want(t, 1, "note-2/0", "no key")
 	w.want(counts, "0|0|1")
 
 	w.set("note-4", `{"text": "a"}`)
 	w.firn("truncate", "note-4", "--before", "1", "--yes").Want(t, 0)
-	w.catchUp().Want(t, 0, "first note-4")
+	w.catchUp("--allow-incomplete").Want(t, 0, "first note-4")
 	w.want("SELECT count(*) FROM firn_sinks WHERE partial_rows IS NULL", "1")
 
 	w.sql("ALTER TABLE firn_sinks DROP failed_rows, DROP partial_rows, DROP keyless_events") // as an earlier release made it
 	w.set("note-3", `{"text": "b", "n": "x"}`)
 	w.set("note-1", `{"text": "a"}`)
 	w.firn("truncate", "note-1", "--before", "1", "--yes").Want(t, 0)
-	w.catchUp().Want(t, 0, `"failed":1,"partial":1,"keyless":1`)
+	w.catchUp("--allow-incomplete").Want(t, 0, `"failed":1,"partial":1,"keyless":1`)
 	w.want(counts, "1|1|1")
 }
 

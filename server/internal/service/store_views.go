@@ -6,6 +6,7 @@ import (
 	"iter"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/rewatch"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -18,18 +19,21 @@ func (s Store) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 func (s Store) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.SQLResult, error] {
 	q = q.Clone()
 	return func(yield func(firn.SQLResult, error) bool) {
-		for answer, err := range s.viewCalls().watch(ctx, q, inProcess{}) {
-			if answer == nil && err == nil {
-				continue
+		rewatch.Run(ctx, yield, func(yield func(firn.SQLResult, error) bool) error {
+			for answer, err := range s.viewCalls().watch(ctx, q, inProcess{}) {
+				if answer == nil && err == nil {
+					continue
+				}
+				var result firn.SQLResult
+				if err == nil {
+					result, err = inProcess{}.decode(answer)
+				}
+				if err != nil || !yield(result, nil) {
+					return err
+				}
 			}
-			var result firn.SQLResult
-			if err == nil {
-				result, err = inProcess{}.decode(answer)
-			}
-			if !yield(result, err) || err != nil {
-				return
-			}
-		}
+			return nil
+		})
 	}
 }
 

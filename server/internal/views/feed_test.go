@@ -21,13 +21,20 @@ type mirror struct {
 	rows       map[string][]any
 	checkpoint string
 	starts     []wire.FeedStart
+
+	stops   bool // at a failure
+	stopped error
 }
 
 // read takes pages, until it has caught up or has had so many.
 func (m *mirror) read(pages int) {
 	db := m.dial()
 	defer db.Close()
-	for page, err := range db.FollowView(m.t.Context(), m.name, m.checkpoint) {
+	follow := db.FollowIncompleteView
+	if m.stops {
+		follow = db.FollowView
+	}
+	for page, err := range follow(m.t.Context(), m.name, m.checkpoint) {
 		if check(err); page.Start != "" {
 			m.rows, m.starts = map[string][]any{}, append(m.starts, page.Start)
 		}
@@ -37,8 +44,8 @@ func (m *mirror) read(pages int) {
 		for _, key := range page.Removed {
 			delete(m.rows, key)
 		}
-		m.checkpoint = page.Checkpoint
-		if pages--; page.CaughtUp || pages == 0 {
+		m.checkpoint, m.stopped = page.Checkpoint, page.Err()
+		if pages--; page.CaughtUp || m.stopped != nil || pages == 0 {
 			return
 		}
 	}
@@ -48,13 +55,21 @@ func (m *mirror) read(pages int) {
 func (m *mirror) catchUp() (starts string) {
 	m.t.Helper()
 	m.read(-1)
-	var rows [][]any
-	for _, key := range slices.Sorted(maps.Keys(m.rows)) {
-		rows = append(rows, m.rows[key])
+	q := firn.SQLQuery{SQL: "SELECT * FROM " + m.name + " ORDER BY _key", AllowIncomplete: true}
+	if want := rowsText(m.ask(q).Rows); m.text(0) != want || m.stopped != nil {
+		m.t.Errorf("the copy of %s: %v\n got %s\nwant %s", m.name, m.stopped, m.text(0), want)
 	}
-	m.want("SELECT * FROM "+m.name+" ORDER BY _key", rowsText(rows))
 	starts, m.starts = fmt.Sprint(m.starts), nil
 	return starts
+}
+
+// text returns the rows without some of their last columns.
+func (m *mirror) text(without int) string {
+	var rows [][]any
+	for _, key := range slices.Sorted(maps.Keys(m.rows)) {
+		rows = append(rows, m.rows[key][:len(m.rows[key])-without])
+	}
+	return rowsText(rows)
 }
 
 func (m *mirror) wantStarts(when, want string) {
@@ -108,6 +123,82 @@ func TestFeedContinuesOrStartsAgain(t *testing.T) {
 	for _, err := range m.dial().FollowView(t.Context(), "notes", "12") {
 		wantError(t, err, firn.ErrInvalid, `"12" is not a valid checkpoint`)
 		break
+	}
+}
+
+func TestFeedStopsBeforeAFailure(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
+upcaster: people
+tags: [{type: Set, key: person, value: /person}]
+personal: [{type: Set, subject: person, replace: {/name: ""}}]`), firn.Any))
+	const rules = "category: bill\non: {Set: merge}\ncolumns: {name: text, total: integer}\n"
+	const key = "key: $event.stream\n"
+	views := []struct{ name, source, erased string }{
+		{"exact", rules, `[["bill-1","",1],["bill-2","",2],["bill-3","cy",3]]`},
+		{"exact_keyed", rules + key, `[["bill-1","",1],["bill-2","",2],["bill-3","cy",3]]`},
+		{"recent", rules + "history: false", `[["bill-2","",20],["bill-3","cy",3]]`},
+		{"recent_keyed", rules + key + "history: false", `[["bill-2","",20],["bill-3","cy",30]]`},
+	}
+	for i, name := range []string{"ann", "bob", "cy", "dan"} {
+		n.append(fmt.Sprint("bill-", i+1), fmt.Sprintf(`Set {"person": %q, "name": %[1]q, "total": %d}`, name, i+1))
+	}
+	var mirrors []*mirror
+	for _, v := range views {
+		n.define("view: " + v.name + "\n" + v.source)
+		m := &mirror{node: n, name: v.name, stops: true}
+		m.catchUp()
+		mirrors = append(mirrors, m)
+	}
+	wantStopped := func(m *mirror, want string) {
+		t.Helper()
+		if m.read(-1); m.text(2) != want {
+			t.Errorf("%s\n got %s\nwant %s", m.name, m.text(2), want)
+		}
+		wantError(t, m.stopped, firn.ErrProgram, "bill-1/1", "firn view failures "+m.name)
+	}
+	n.append("bill-1", `Set {"person": "ann", "total": "many"}`)
+	n.append("bill-2", `Set {"person": "bob", "total": 20}`)
+	n.append("bill-3", `Set {"person": "cy", "total": 30}`)
+	for _, m := range mirrors {
+		wantStopped(m, `[["bill-1","ann",1],["bill-2","bob",2],["bill-3","cy",3],["bill-4","dan",4]]`)
+	}
+	late := &mirror{node: n, name: "exact_keyed", stops: true}
+	wantStopped(late, "[]")
+
+	check(n.erase(firn.EraseRequest{Subject: "person:ann"}))
+	check(n.erase(firn.EraseRequest{Subject: "person:bob"}))
+	check(n.erase(firn.EraseRequest{Stream: "bill-4", Purge: true}))
+	for i, m := range mirrors {
+		wantStopped(m, views[i].erased)
+	}
+	wantStopped(late, "[]")
+
+	n.change("bill-1", firn.Delete{})
+	for _, m := range append(mirrors, late) {
+		m.catchUp()
+	}
+}
+
+func TestStoppedFeedListsInPages(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(notesView + "\nkey: $event.data.k\non: {Set: merge}")
+	for i := range 9 {
+		n.append(fmt.Sprint("note-", i), fmt.Sprintf(`Set {"k": "%d", "text": %q}`, i, strings.Repeat("x", 200<<10)))
+	}
+	m := &mirror{node: n, name: "notes", stops: true}
+	m.catchUp()
+	n.append("note-9", `Set {}`)
+	n.change("note-8", firn.Tombstone{})
+	m.read(1)
+	n.change("note-0", firn.Tombstone{}) // of the first page
+	m.read(-1)
+	m.read(-1)
+	wantError(t, m.stopped, firn.ErrProgram, "note-9/0", "// empty")
+	if got := slices.Sorted(maps.Keys(m.rows)); strings.Join(got, "") != "1234567" {
+		t.Errorf("the copy has %v", got)
 	}
 }
 

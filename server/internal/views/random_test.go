@@ -239,6 +239,8 @@ type randomLife struct {
 	streams []string
 	renamed bool
 	mirrors []*mirror
+	stopper *mirror           // of by_stream
+	erased  bool              // since the last comparison
 	saved   map[string][]byte // an earlier state of the files of views
 
 	compared  map[string]randomView
@@ -260,6 +262,7 @@ func TestRandomLife(t *testing.T) {
 				x.define(v.source(name))
 				x.mirrors = append(x.mirrors, &mirror{node: x.node, name: name})
 			}
+			x.stopper = &mirror{node: x.node, name: "by_stream", stops: true}
 			must(x.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(randomPersonal), firn.Any))
 			for step := 1; step <= 150 && !t.Failed(); step++ {
 				if x.step(); step%10 == 0 {
@@ -291,6 +294,7 @@ func (x *randomLife) step() {
 		delete(x.undeleted, stream)
 	case dice < 5 && live:
 		x.change(stream, firn.Tombstone{})
+		x.erased = true
 		delete(x.undeleted, stream)
 		x.streams[i] += "x"
 	case dice < 10 && live:
@@ -312,9 +316,11 @@ func (x *randomLife) step() {
 		x.pass(time.Duration(x.random.IntN(3)) * tick)
 	case dice < 38 && live:
 		check(x.erase(firn.EraseRequest{Stream: stream, Force: true}))
+		x.erased = true
 		delete(x.undeleted, stream)
 		x.streams[i] += "x"
 	case dice < 46:
+		x.erased = true
 		if err := x.erase(firn.EraseRequest{Subject: fmt.Sprint("person:", x.random.IntN(3)), Force: true}); !errors.Is(err, firn.ErrNotFound) {
 			check(err)
 		}
@@ -371,6 +377,9 @@ func (x *randomLife) compare(everyPosition bool) {
 	for _, m := range x.mirrors {
 		m.catchUp()
 	}
+	if x.stopper != nil {
+		x.compareStopper()
+	}
 	var events []firn.Event
 	for e, err := range x.store.Read(x.t.Context(), firn.Query{All: true, StreamPrefixes: []string{"a-", "b-"}}) {
 		events = append(events, must(e, err))
@@ -398,6 +407,26 @@ func (x *randomLife) compare(everyPosition bool) {
 			if v := x.view(name); v.Rows != uint64(len(got.Rows)) || v.Gaps() != gaps {
 				x.t.Errorf("%s is listed as %+v, and has %d rows and %+v", name, v, len(got.Rows), gaps)
 			}
+		}
+	}
+}
+
+// compareStopper checks that only erasures change a copy while its view has failed.
+func (x *randomLife) compareStopper() {
+	m, before, erased := x.stopper, x.stopper.text(0), x.erased
+	if x.erased = false; x.view(m.name).Failed == 0 {
+		m.catchUp()
+		return
+	}
+	if m.stopped != nil && !erased { // the node would only wait
+		return
+	}
+	if m.read(-1); m.stopped == nil || !erased && m.text(0) != before {
+		x.t.Errorf("the feed has ended with %v, and changed %s to %s", m.stopped, before, m.text(0))
+	}
+	for key := range m.rows {
+		if !slices.Contains(x.streams, key) {
+			x.t.Errorf("the copy has the tombstoned %s", key)
 		}
 	}
 }

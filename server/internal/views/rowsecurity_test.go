@@ -213,7 +213,7 @@ type tenantFeed struct {
 
 // read catches up, and returns all that it knows but the checkpoint.
 func (f *tenantFeed) read(t *testing.T, db *client.Client, view string) string {
-	for page, err := range db.FollowView(t.Context(), view, f.last.Checkpoint) {
+	for page, err := range db.FollowIncompleteView(t.Context(), view, f.last.Checkpoint) {
 		if check(err); page.Start != "" {
 			f.rows = map[string][]any{}
 		}
@@ -263,6 +263,29 @@ func TestWhoGetsWhichRows(t *testing.T) {
 	_, err := s.tenant.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT count(*) FROM whole"})
 	wantError(t, err, firn.ErrForbidden, "row_security")
 	s.want("SELECT _tenant, total FROM owners ORDER BY 1", `[["acme",3],["acme2",1],["bolt",1]]`)
+}
+
+func TestFeedStopsOnlyForItsTenant(t *testing.T) {
+	t.Parallel()
+	s := startShared(t)
+	s.append("a-acme-1", `Added {"n": 1, "name": "x", "owners": []}`)
+	s.append("a-bolt-1", `Broken {"name": "x", "owners": []}`)
+	var page wire.FeedPage
+	read := func() {
+		for next, err := range s.tenant.FollowView(t.Context(), "streams", page.Checkpoint) {
+			page = must(next, err)
+			break
+		}
+	}
+	if read(); !page.CaughtUp {
+		t.Errorf("after another tenant's failure: %+v", page)
+	}
+	s.append("a-acme-2", `Broken {"name": "x", "owners": []}`)
+	s.change("a-bolt-1", firn.Tombstone{})
+	s.change("a-acme-1", firn.Tombstone{})
+	if read(); page.CaughtUp || !strings.Contains(page.Stopped, "a-acme-2/0") || fmt.Sprint(page.Removed) != "[a-acme-1]" {
+		t.Errorf("after its own: %+v", page)
+	}
 }
 
 func TestFeedStartsAgainWithOtherPermissions(t *testing.T) {

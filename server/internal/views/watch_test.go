@@ -53,6 +53,45 @@ func TestWatchFollowsAView(t *testing.T) {
 	wantError(t, err, firn.ErrNotFound, "sales")
 }
 
+func TestWatchOutlastsAFailure(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(notesView)
+	n.define(strings.Replace(notesView, "notes", "recent\nhistory: false", 1))
+	n.append("note-1", `Set {"text": "a"}`)
+	n.append("note-2", `Set {"text": "b"}`)
+	const sql = "SELECT text FROM notes ORDER BY 1"
+	exact, stop := iter.Pull2(n.dial().WatchSQL(t.Context(), firn.SQLQuery{SQL: sql}))
+	defer stop()
+	wantExact := func(want string, warnings int) {
+		t.Helper()
+		if got, err, _ := exact(); rowsText(got.Rows) != want || len(got.Warnings) != warnings {
+			t.Fatalf("got %+v, %v; want %s and %d warnings", got, err, want, warnings)
+		}
+	}
+	recent := []func() (string, error){watch(t, n.dial().WatchSQL, "SELECT count(*) FROM recent"), watch(t, n.views.WatchSQL, "SELECT count(*) FROM recent")}
+	wantExact(`[["a"],["b"]]`, 0)
+	for _, next := range recent {
+		wantNext(t, next, "[[2]]")
+	}
+
+	n.append("note-1", `Set {"fee": "much"}`)
+	n.append("note-3", `Set {"text": "c"}`)
+	wantExact(`[["a"],["b"]]`, 1)
+	for _, next := range append(recent, watch(t, n.views.WatchSQL, sql)) {
+		_, err := next()
+		wantError(t, err, firn.ErrProgram)
+	}
+	n.change("note-2", firn.Tombstone{})
+	wantExact(`[["a"]]`, 1)
+
+	n.change("note-1", firn.Delete{})
+	wantExact(`[["c"]]`, 0)
+	for _, next := range recent {
+		wantNext(t, next, "[[1]]")
+	}
+}
+
 func TestWatchFollowsEventsAndTheClock(t *testing.T) {
 	t.Parallel()
 	n := start(t)

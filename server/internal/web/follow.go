@@ -109,7 +109,8 @@ func (m *messages) step(s *service.Step, history firn.ID) error {
 // reconnects to a node that cannot answer at the moment, it gets a message as
 // well, and tries again.
 func (m *messages) failed(err error) error {
-	comeAgain := m.resumed && !errors.Is(err, context.Canceled) && asError(err).Retry() == firn.RetrySafe
+	passes := m.awaitsRepair || asError(err).Retry() == firn.RetrySafe
+	comeAgain := m.resumed && passes && !errors.Is(err, context.Canceled)
 	if m.a.began.IsZero() && !comeAgain {
 		return err
 	}

@@ -27,6 +27,8 @@ type messages struct {
 	resumed  bool // the client has reconnected
 	payloads jsonapi.Payloads
 
+	awaitsRepair bool // set before failed: the error passes once a person has repaired a view
+
 	// Guarded by mu, which is also held while a message is written to the client.
 	// Only the heartbeat's timer competes for it.
 	mu      sync.Mutex

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"errors"
 	"io"
 	"net/http"
 	"time"
@@ -70,6 +71,7 @@ func (d *Door) watch(a *answer, c *rest.Call, q firn.SQLQuery) error {
 	out.resumed = c.Request.Header.Get("Last-Event-ID") != ""
 	for message, err := range d.guard.WatchSQL(ctx, q, sqlMessage{d.guard}) {
 		if err != nil {
+			out.awaitsRepair = errors.Is(err, firn.ErrProgram)
 			return out.failed(inTime(cause(ctx, err), timeout))
 		}
 		if message != nil || !c.Values.Has("timeout") { // the default is not for the wait for a turn

@@ -4,7 +4,7 @@ from base64 import b64decode
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from decimal import Decimal
-from typing import Any
+from typing import Any, NoReturn
 
 from ._answers import readable
 from ._decode import alternatives, decoder_of_class, fields_of
@@ -13,7 +13,7 @@ from ._misfit import Misfit
 from ._points import timed_position
 from ._typed import UNTYPED
 from ._warnings import FirnWarning
-from .errors import DecodeError
+from .errors import DecodeError, ProgramError
 
 _Parser = Callable[[Any], Any]
 _PARSERS: dict[str, _Parser] = {
@@ -30,7 +30,10 @@ class Rows[R = dict[str, Any]](list[R]):
     Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
     `warnings` says that in words, and whatever else is doubtful.
     `elapsed` is the time that the node took. A watch gives None.
+    `error` is set if a watch has no answer until a view is repaired. Any other use then raises it.
     """
+
+    error: ProgramError | None = None
 
     def __init__(self, answer: Json, into: Any = UNTYPED) -> None:
         self.columns: list[str] = answer["columns"]
@@ -55,6 +58,18 @@ class Rows[R = dict[str, Any]](list[R]):
                 if cells[name] is not None:
                     cells[name] = parse(cells[name])
             self.append(cells if into is UNTYPED else _instance(into, cells, len(self)))
+
+
+class NoRows:
+    """Takes the place of `Rows` with an error. As a list, it could pass for an empty one."""
+
+    def __init__(self, error: ProgramError) -> None:
+        self.error = error
+
+    def _fail(self, *_: object) -> NoReturn:
+        raise self.error
+
+    __getattr__ = __getitem__ = __iter__ = __len__ = _fail
 
 
 def _parsers_for(cls: type, kinds: dict[str, str | None]) -> dict[str, _Parser]:

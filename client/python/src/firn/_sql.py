@@ -3,19 +3,19 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any, TypeForm
+from typing import Any, TypeForm, cast
 
 from ._answers import parse_answer
 from ._classes import is_record
 from ._effects import Emit, Iteration, Operation, Sleep, StopOn
 from ._json import Encoded, Json, dumps, present
 from ._points import HasPosition, Point, Position, format_point, position_of
-from ._rows import Rows
+from ._rows import NoRows, Rows
 from ._session import Call, Session
 from ._stop import Stop
 from ._typed import UNTYPED
 from ._warnings import warn
-from .errors import from_problem
+from .errors import ProgramError, from_problem
 
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
 
@@ -141,23 +141,31 @@ def watch_rows[R = dict[str, Any]](
 def _watch[R](session: Session, body: Json, into: TypeForm[R], stop: Stop | None) -> Iteration[Rows[R]]:
     yield StopOn(stop)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
-    last = None
+    last: object = None
     warned: list[str] = []
     while True:
-        token = yield from session.persist(call)
-        buffer = b""
-        with session.renewing(token), session.streaming():
-            while chunk := (yield from session.receive(_SILENCE_SECONDS)):
-                *messages, buffer = (buffer + chunk).split(b"\n\n")
-                for answer in filter(None, map(_parse_message, messages)):
-                    result: Rows[R] = Rows(answer, into)
-                    for warning in result.warnings:
-                        if str(warning) not in warned:
-                            warn(warning)
-                    warned = [str(warning) for warning in result.warnings]
-                    if (current := (answer["columns"], answer["rows"], warned)) != last:
-                        last = current
-                        yield Emit([result])
+        try:
+            token = yield from session.persist(call)
+            buffer = b""
+            with session.renewing(token), session.streaming():
+                while chunk := (yield from session.receive(_SILENCE_SECONDS)):
+                    *messages, buffer = (buffer + chunk).split(b"\n\n")
+                    for answer in filter(None, map(_parse_message, messages)):
+                        result: Rows[R] = Rows(answer, into)
+                        for warning in result.warnings:
+                            if str(warning) not in warned:
+                                warn(warning)
+                        warned = [str(warning) for warning in result.warnings]
+                        if (current := (answer["columns"], answer["rows"], warned)) != last:
+                            last = current
+                            yield Emit([result])
+        except ProgramError as error:
+            if last is None:
+                raise
+            if str(error) != last:
+                last = str(error)
+                yield Emit([cast("Rows[R]", NoRows(error))])
+            yield Sleep(1)
         yield Sleep(0.2)
 
 

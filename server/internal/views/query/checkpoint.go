@@ -26,6 +26,20 @@ type checkpoint struct {
 	// Before them, it needs the rows from this key on.
 	Listing bool   `json:"r,omitzero"`
 	From    []byte `json:"k,omitzero"`
+
+	// See feedstop.go.
+	Copy     readerCopy    `json:"c,omitzero"`
+	Stopped  bool          `json:"s,omitzero"`
+	ListedAt firn.Position `json:"t,omitzero"` // where the view was when a stopped feed began its listing
+}
+
+// readerCopy describes the last complete rows that a reader has. It outlasts a start with all rows,
+// since a sink keeps its table until it has caught up.
+type readerCopy struct {
+	Build    string        `json:"b,omitzero"` // "": it has none
+	HasKey   bool          `json:"k,omitzero"`
+	Position firn.Position `json:"p,omitzero"` // 0: not known
+	Erased   firn.Position `json:"e,omitzero"` // the erasures up to here have reached it
 }
 
 func (c *checkpoint) String() string {
@@ -41,6 +55,9 @@ func parseCheckpoint(text string) (c checkpoint, _ error) {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || json.Unmarshal(raw, &c) != nil || c.Build == "" || c.After > c.Last {
 		return c, firn.Errorf(firn.ErrInvalid, "%.64q is not a valid checkpoint for a view's feed; use the last one that the feed returned, or omit it to get all rows", text)
+	}
+	if c.Copy.Build == "" && !c.Stopped { // it is from release 0.6
+		c.Copy.Build = c.Build
 	}
 	return c, nil
 }

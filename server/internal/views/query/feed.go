@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -19,6 +19,9 @@ import (
 
 // A page ends with the row that takes it over this size.
 const feedPageBytes = 1 << 20
+
+// stoppedWait is for a reader that asks a stopped feed again at once, because it has not caught up.
+const stoppedWait = 500 * time.Millisecond
 
 // Feed returns a page of a view's feed. Each page is read in a snapshot of its own, and the node
 // keeps nothing for a reader. The rows that are listed first are therefore of different positions;
@@ -35,23 +38,33 @@ func (x *Executor) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Call
 	}
 	var seen *schema.Catalog
 	var inPart bool
+	wasStopped := from.Stopped
 	read := func() error {
 		who, err := admit()
 		if err != nil {
 			return err
 		}
 		_, history := x.engine.Identity()
-		return x.readView(ctx, q.View, q.Consistency, who, func(db *schema.DB, t *table, c *schema.Catalog) error {
-			p := pager{db: db, table: t, at: from, limit: int(q.Limit)}
-			if err := p.fill(firn.ID(history).String()); err != nil {
-				return err
-			}
-			page, from, seen, inPart = p.page, p.at, c, t.permitted != nil
-			return nil
+		var p pager
+		err = x.readView(ctx, q.View, q.Consistency, who, func(db *schema.DB, t *table, c *schema.Catalog) error {
+			p = pager{db: db, table: t, at: from, limit: int(q.Limit), allowIncomplete: q.AllowIncomplete}
+			seen, inPart = c, t.permitted != nil
+			return p.fill(firn.ID(history).String())
 		})
+		if err == nil && p.at.Stopped {
+			err = p.addErased(ctx, x, who)
+		}
+		p.page.Checkpoint = p.at.String()
+		page, from = p.page, p.at
+		return cmp.Or(err, p.invalid)
 	}
-	if err := read(); err != nil || q.Wait <= 0 || !page.IsEmpty() || !page.CaughtUp {
+	if err := read(); err != nil || !page.IsEmpty() {
 		return page, err
+	}
+	if wasStopped {
+		q.Wait = cmp.Or(q.Wait, stoppedWait)
+	} else if q.Wait <= 0 || !page.CaughtUp {
+		return page, nil
 	}
 	first, deadline := page, time.Now().Add(min(q.Wait, wire.FeedWaitMax))
 	for {
@@ -60,7 +73,8 @@ func (x *Executor) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Call
 		}
 		// The changes of other tenants must not end the wait.
 		err := read()
-		hasNews := !inPart || !page.IsEmpty() || page.Gaps() != first.Gaps()
+		getsAll := !inPart && page.Stopped == ""
+		hasNews := getsAll || !page.IsEmpty() || page.Gaps() != first.Gaps()
 		if err != nil || hasNews || time.Now().After(deadline) {
 			return page, err
 		}
@@ -77,8 +91,11 @@ type pager struct {
 	at    checkpoint
 	limit int
 
-	page  wire.FeedPage
-	bytes int
+	allowIncomplete bool
+
+	page    wire.FeedPage
+	bytes   int
+	invalid error // about a value that the page cannot hold
 }
 
 func (p *pager) fill(history string) error {
@@ -98,6 +115,14 @@ func (p *pager) fill(history string) error {
 	}
 	p.page.Columns = append(p.page.Columns, firn.Column{Name: "_position", Type: firn.IntegerColumn}, firn.Column{Name: "_partial", Type: firn.BooleanColumn})
 
+	otherHistory := p.at.History != history
+	if p.at.History = history; otherHistory {
+		p.at.Copy.Position, p.at.Copy.Erased, p.at.Listing = 0, 0, false
+	}
+	if gaps.Failed+gaps.Keyless > 0 && !p.allowIncomplete {
+		return p.stop()
+	}
+
 	var last, epoch int64
 	var continues bool
 	err = p.db.Each(t.Statement(`SELECT number, epoch,
@@ -108,17 +133,19 @@ func (p *pager) fill(history string) error {
 	switch {
 	case err != nil:
 		return err
-	case p.at.Build == "":
+	case p.at.Copy.Build == "":
 		p.page.Start = wire.FeedNew
-	case p.at.History != history:
+	case otherHistory:
 		p.page.Start = wire.FeedOtherHistory
 	case p.at.Build != t.ID:
 		p.page.Start = wire.FeedOtherVersion
+	case p.at.Stopped:
+		p.page.Start = wire.FeedResumed
 	case !continues, p.at.Part != t.permitted.id():
 		p.page.Start = wire.FeedExpired
 	}
 	if p.page.Start != "" {
-		p.at = checkpoint{History: history, Build: t.ID, Part: t.permitted.id(), After: last, Listing: true}
+		p.at = checkpoint{History: history, Build: t.ID, Part: t.permitted.id(), After: last, Listing: true, Copy: p.at.Copy}
 	}
 	if p.at.Last, p.at.Epoch = last, epoch; p.at.Listing {
 		err = p.listRows()
@@ -129,7 +156,9 @@ func (p *pager) fill(history string) error {
 	if err == nil && t.permitted != nil {
 		err = p.countPart()
 	}
-	p.page.Checkpoint, p.page.CaughtUp = p.at.String(), !p.at.Listing && p.at.After == last
+	if p.page.CaughtUp = !p.at.Listing && p.at.After == last; p.page.CaughtUp || p.page.Start == wire.FeedNew {
+		p.at.Copy = readerCopy{t.ID, t.HasKey(), t.Position, t.Position}
+	}
 	return err
 }
 
@@ -207,8 +236,8 @@ func (p *pager) listChanges() error {
 			if err := p.db.Each(sql, p.addRow, key); err != nil {
 				return false, err
 			}
-			if len(p.page.Rows) == rows {
-				p.page.Removed = append(p.page.Removed, strings.ToValidUTF8(key, "\uFFFD"))
+			if len(p.page.Rows) == rows && utf8.ValidString(key) {
+				p.page.Removed = append(p.page.Removed, key)
 				p.bytes += jsonBytes(key)
 			}
 		}
@@ -225,8 +254,9 @@ func (p *pager) addRow(stmt *sqlite3.Stmt) {
 			c = p.table.Columns[i-1]
 		}
 		value := valueIn(stmt, i, sqlrewrite.Numbers{Encoded: c.Type == firn.DecimalColumn})
-		if text, ok := value.(string); ok {
-			value = strings.ToValidUTF8(text, "\uFFFD")
+		if text, ok := value.(string); ok && !utf8.ValidString(text) {
+			p.invalid = firn.Errorf(firn.ErrInvalid, "the column %s of the row with _position %d is not valid UTF-8; change the view %s to store such bytes with @base64",
+				p.page.Columns[i].Name, stmt.ColumnInt64(len(row)-2), p.table.Name)
 		}
 		if row[i] = valueAs(c, value); row[i] == nil {
 			row[i] = value

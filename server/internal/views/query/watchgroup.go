@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -37,6 +38,7 @@ type watchGroup struct {
 	basis   *basis        // of the last answer; nil: the last round has failed
 	atLeast firn.Position // the highest that a watcher has asked of the last round
 	took    time.Duration // the last run
+	stopsAt firn.Position // of the last answer, if the query can be asked as of it
 
 	mu       sync.Mutex
 	requests map[*watcher]request
@@ -128,7 +130,7 @@ func (g *watchGroup) serve(ctx context.Context) {
 			g.basis, pause = nil, max(pause, watchBusyPause)
 		default:
 			g.basis = nil
-			g.fail(err)
+			g.fail(err, func(request) bool { return true })
 		}
 		if sleep.For(ctx, pause) != nil {
 			return
@@ -199,10 +201,34 @@ func (g *watchGroup) runRound(ctx context.Context) error {
 		}
 		q.Consistency.AtLeast, _ = x.engine.Head()
 	}
-	return x.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, took time.Duration) error {
-		g.basis, g.took = newBasis(r), took
+	err := x.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, took time.Duration) error {
+		if g.basis, g.took, g.stopsAt = newBasis(r), took, r.at; r.clock || q.FailOnWarning {
+			g.stopsAt = 0 // now() would go back, or the warning is refused
+		}
 		return g.publish(result)
 	})
+	if errors.Is(err, firn.ErrProgram) && g.stopsAt > 0 {
+		return g.runStopped(ctx, q, err)
+	}
+	return err
+}
+
+// runStopped answers as of the last answer, since a failure rules out a newer one. That still shows
+// erasures. It returns the failure if the past is not kept, or has failed too.
+func (g *watchGroup) runStopped(ctx context.Context, q firn.SQLQuery, failure error) error {
+	g.fail(failure, func(r request) bool { return r.has == digest{} }) // a first answer must be current
+	q.At = firn.PositionPoint(g.stopsAt)
+	err := g.executor.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, _ time.Duration) error {
+		g.basis = newBasis(r)
+		g.basis.at = r.sight
+		why := fmt.Sprintf("the watch has stopped at position %d until this is repaired: %v", r.at, failure)
+		result.Warnings = append(result.Warnings, firn.SQLWarning{Kind: firn.WarnIncomplete, Message: why})
+		return g.publish(result)
+	})
+	if errors.Is(err, firn.ErrInvalid) || errors.Is(err, firn.ErrProgram) {
+		return failure
+	}
+	return err
 }
 
 // publish gives an answer to the waiting watchers that do not have it.
@@ -234,16 +260,16 @@ func (g *watchGroup) publish(result *firn.SQLResult) error {
 	return nil
 }
 
-// fail ends the waiting watches. If a view may only lag, those that ask for an earlier position
+// fail ends some waiting watches. If a view may only lag, those that ask for an earlier position
 // get another round.
-func (g *watchGroup) fail(err error) {
+func (g *watchGroup) fail(err error, ends func(request) bool) {
 	e, known := errors.AsType[*firn.Error](err)
 	mayLag := known && e.Retry() != firn.RetryNo
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for w, r := range g.requests {
 		spared := mayLag && w.query.Consistency.AtLeast < g.atLeast
-		if r.round <= g.round && !spared {
+		if r.round <= g.round && !spared && ends(r) {
 			delete(g.requests, w)
 			w.outcomes <- outcome{err: err}
 		}

@@ -44,10 +44,11 @@ func listViewFailures(ctx context.Context, c *Call) (*jsonapi.ViewFailurePage, e
 //   - limit {type: integer, minimum: 1, maximum: 4096}: The maximum number of rows and removed keys. The default is
 //     4096. A page also ends at about 1 MiB
 //   - wait: How long to wait if there are no changes yet. The default is `20s`, and the node waits at most one minute
+//   - allow-incomplete {type: boolean}: Do not stop while the view lacks an event. Rows that fail are removed
 func readViewFeed(ctx context.Context, c *Call) (*wire.FeedPage, error) {
 	q := wire.ViewFeed{
 		View: c.name(), Checkpoint: c.Text("checkpoint"), Limit: uint64(c.limit(wire.FeedRowsMax)),
-		Wait: c.Wait(), Consistency: c.Consistency(),
+		Wait: c.Wait(), Consistency: c.Consistency(), AllowIncomplete: c.Flag("allow-incomplete"),
 	}
 	if c.Err != nil {
 		return nil, c.Err

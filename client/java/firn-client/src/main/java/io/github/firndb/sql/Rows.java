@@ -2,6 +2,7 @@ package io.github.firndb.sql;
 
 import io.github.firndb.Position;
 import io.github.firndb.Warning;
+import io.github.firndb.error.ProgramException;
 import io.github.firndb.internal.Params;
 import io.github.firndb.json.Json;
 import java.time.Duration;
@@ -9,14 +10,24 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a query: an unmodifiable list of rows, all as of one position. */
 public final class Rows extends AbstractList<Row> {
   private final Json result;
   private final List<String> columns;
   private final List<Row> rows;
+  private final @Nullable ProgramException error;
+
+  Rows(ProgramException error) {
+    this.error = error;
+    this.result = Json.parse("{}");
+    this.columns = List.of();
+    this.rows = List.of();
+  }
 
   Rows(Json result) {
+    this.error = null;
     this.result = result;
     this.columns = result.get("columns").asList().stream().map(Json::asString).toList();
     if (Set.copyOf(columns).size() < columns.size()) {
@@ -32,11 +43,13 @@ public final class Rows extends AbstractList<Row> {
 
   @Override
   public Row get(int index) {
+    requireRows();
     return rows.get(index);
   }
 
   @Override
   public int size() {
+    requireRows();
     return rows.size();
   }
 
@@ -53,6 +66,11 @@ public final class Rows extends AbstractList<Row> {
     return get(0);
   }
 
+  /** Returns why a watch has no result until a view is repaired. Reading the rows throws it. */
+  public Optional<ProgramException> error() {
+    return Optional.ofNullable(error);
+  }
+
   /** Returns the names of the columns, in order. */
   public List<String> columns() {
     return columns;
@@ -60,6 +78,7 @@ public final class Rows extends AbstractList<Row> {
 
   /** Returns the position at which all tables were read. */
   public Position position() {
+    requireRows();
     return Params.parsePosition(result, "position", "checkpoint_time");
   }
 
@@ -100,7 +119,14 @@ public final class Rows extends AbstractList<Row> {
         && warnings().equals(earlier.warnings());
   }
 
+  private void requireRows() {
+    if (error != null) {
+      throw error;
+    }
+  }
+
   private long sumOfViews(String count) {
+    requireRows();
     return result.get("views").asMap().values().stream()
         .mapToLong(view -> view.find(count).map(Json::asLong).orElse(0L))
         .sum();

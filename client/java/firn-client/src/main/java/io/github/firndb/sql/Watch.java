@@ -1,12 +1,15 @@
 package io.github.firndb.sql;
 
 import io.github.firndb.Warning;
+import io.github.firndb.error.ProgramException;
 import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.EventStream;
 import io.github.firndb.internal.http.Session;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * close.
  */
 public final class Watch implements Iterable<Rows>, AutoCloseable {
+  private static final Duration REPAIR_PAUSE = Duration.ofSeconds(1);
+
   private final Session session;
   private final EventStream results;
   private @Nullable Rows last;
   private @Nullable Rows pending;
+  private @Nullable ProgramException stop; // until the view is repaired
   private @Nullable RuntimeException failure;
 
   Watch(Session session, Call call) {
@@ -61,7 +67,7 @@ public final class Watch implements Iterable<Rows>, AutoCloseable {
     }
     try {
       while (pending == null && !isClosed()) {
-        accept(new Rows(results.next()));
+        receive();
       }
     } catch (RuntimeException e) {
       // A closing client cancels its streams before it counts as closed.
@@ -77,8 +83,26 @@ public final class Watch implements Iterable<Rows>, AutoCloseable {
     return pending;
   }
 
+  private void receive() {
+    try {
+      accept(new Rows(results.next()));
+      stop = null;
+    } catch (ProgramException e) {
+      if (last == null) {
+        throw e;
+      }
+      if (stop != null && Objects.equals(stop.getMessage(), e.getMessage())) {
+        session.sleep(REPAIR_PAUSE);
+      } else {
+        pending = new Rows(e);
+      }
+      stop = e;
+    }
+  }
+
   private void accept(Rows rows) {
-    if (last != null && rows.repeats(last)) { // each new connection starts with the current result
+    // Each new connection starts with the current result.
+    if (last != null && stop == null && rows.repeats(last)) {
       return;
     }
     List<Warning> reported = last == null ? List.of() : last.warnings();

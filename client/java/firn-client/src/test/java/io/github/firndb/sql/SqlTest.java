@@ -129,7 +129,6 @@ class SqlTest {
   @Test
   void watchReportsEachChangeAndEachWarningOnce() {
     declare("live");
-    pay("live-0", "much");
     try (Watch watch = db.sql("SELECT amount FROM live").watch()) {
       Iterator<Rows> results = watch.iterator();
       assertThat(results.next()).isEmpty();
@@ -138,8 +137,27 @@ class SqlTest {
       pay("live-1", 5);
       pay("live-1", 6);
       assertThat(results.next().single().getInt("amount")).isEqualTo(6);
+      pay("live-1", "much");
+      assertThat(results.next().single().getInt("amount")).isEqualTo(6);
     }
     assertThat(warnings).hasSize(1);
+  }
+
+  @Test
+  void watchOutlastsFailure() {
+    db.definitions()
+        .declareView(
+            "stop", "{view: stop, category: stop, history: false, columns: {amount: decimal}}");
+    pay("stop-1", 5);
+    try (Watch watch = db.sql("SELECT amount FROM stop").watch()) {
+      Iterator<Rows> results = watch.iterator();
+      assertThat(results.next().error()).isEmpty();
+      pay("stop-2", "much");
+      Rows stopped = results.next();
+      assertThatThrownBy(stopped::size).isSameAs(stopped.error().orElseThrow());
+      db.streams().delete("stop-2");
+      assertThat(results.next()).hasSize(1);
+    }
   }
 
   @ParameterizedTest

@@ -1,0 +1,133 @@
+package query
+
+// A feed stops while the reader's part of the view lacks an event. The reader keeps its rows, and gets
+// only what erasures and tombstones do to them. After the repair the feed starts with all rows.
+//
+// The log of changes cannot tell what was erased: a purge cuts it, and another node or build has
+// another. So the feed reads the store's records of erasures. Without a key, each names one row.
+// With a key, nothing says any longer which rows an erased event was in, so all are listed.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/schema"
+	"github.com/firndb/firn/server/wire"
+)
+
+// stoppedPageRows bounds the queries of a page.
+const stoppedPageRows = 256
+
+// stop makes the page say why the feed has stopped.
+func (p *pager) stop() error {
+	t := p.table
+	cause := "the event " + p.page.FirstKeyless + ` has no key; give it one, end the key with "// empty" to skip it`
+	failures, err := t.failures(p.db, 0, 1)
+	if len(failures) > 0 { // without the reason, which may quote personal data: readers log this
+		f := failures[0]
+		cause = fmt.Sprintf("the event %s/%d @%d %s has failed; see firn view failures %s, then correct the view or an upcaster", f.Stream, f.Revision, f.Position, f.Type, t.Name)
+	}
+	p.page.Stopped = fmt.Sprintf("the feed of the view %s has stopped, because %s, or delete the stream", t.Name, cause)
+	if !p.at.Stopped || p.at.Build != t.ID {
+		p.at.Listing = false
+	}
+	if p.at.Copy.Build == "" && !p.at.Stopped { // it has no rows that the feed knows of
+		p.at.Copy.Erased = t.Position
+	}
+	p.at.Stopped, p.at.Build, p.limit = true, t.ID, min(p.limit, stoppedPageRows)
+	if p.page.Position, p.page.Total = p.at.Copy.Position, uint64(t.Rows); t.permitted != nil {
+		p.page.Total = uint64(p.at.Rows)
+	}
+	return err
+}
+
+// addErased fills the page of a feed that has stopped. It runs queries, so it must have no snapshot.
+func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
+	t, has := p.table, &p.at.Copy
+	q := firn.Query{
+		All: true, System: true, Raw: true, Types: []string{firn.TypeErased, firn.TypeTombstoned},
+		From: firn.PositionPoint(has.Erased + 1), Bound: firn.PositionPoint(t.Position),
+	}
+	if p.at.Listing {
+		return p.listErased(ctx, x, who)
+	}
+	added := map[string]bool{}
+	for e, err := range x.engine.Read(ctx, q, x.now()) {
+		stream, _, _ := firn.ErasedOf(&e)
+		if e.Type == firn.TypeTombstoned {
+			stream, _, _ = firn.LifeOf(&e)
+		}
+		switch isOwn := t.FollowsStream(stream) && (t.permitted == nil || t.permitted.streams.has(stream)); {
+		case err != nil:
+			return err
+		case !isOwn || added[stream]:
+			continue
+		case has.Build != "" && (has.HasKey || t.HasKey()):
+			p.page.Start, p.at.Listing, p.at.From, p.at.ListedAt = wire.FeedErased, true, nil, t.Position
+			return p.listErased(ctx, x, who)
+		case p.isFull():
+			has.Erased, p.page.Pending = e.Position-1, 1
+			return nil
+		}
+		var rows [][]any
+		if added[stream] = true; has.Build == t.ID { // another build may have other columns
+			if rows, err = p.earlierRows(ctx, x, who, "= ?", stream); err != nil {
+				return err
+			}
+		}
+		if p.addEarlier(rows); len(rows) == 0 {
+			p.page.Removed = append(p.page.Removed, stream)
+		}
+	}
+	has.Erased = max(has.Erased, t.Position)
+	return nil
+}
+
+// listErased adds the next rows of a listing that replaces the reader's.
+func (p *pager) listErased(ctx context.Context, x *Executor, who Caller) error {
+	rows, err := p.earlierRows(ctx, x, who, fmt.Sprint(">= ? ORDER BY _key LIMIT ", p.limit+1), string(p.at.From))
+	if errors.Is(err, firn.ErrTooLarge) && p.limit > 1 {
+		p.limit /= 2
+		return p.listErased(ctx, x, who)
+	}
+	p.page.Erasing = true
+	if left := p.addEarlier(rows); len(left) > 0 {
+		key, _ := left[0][0].(string)
+		p.at.From, p.page.Pending = []byte(key), 1
+	} else {
+		p.at.Listing, p.at.Copy = false, readerCopy{p.table.ID, p.table.HasKey(), p.at.Copy.Position, p.at.ListedAt}
+	}
+	return err
+}
+
+// earlierRows returns the rows whose keys meet a condition, as of the reader's position. If the view
+// does not keep that past, it returns the present ones.
+func (p *pager) earlierRows(ctx context.Context, x *Executor, who Caller, condition, key string) ([][]any, error) {
+	t := p.table
+	q := firn.SQLQuery{
+		SQL: "SELECT * FROM " + schema.Quoted(t.Name) + " WHERE _key " + condition, Args: []any{key},
+		AllowIncomplete: true, Consistency: firn.Consistency{AtLeast: t.Position},
+	}
+	if t.History && p.at.Copy.Position > 0 {
+		q.At = firn.PositionPoint(p.at.Copy.Position)
+	}
+	result, err := x.Query(ctx, q, who)
+	if errors.Is(err, firn.ErrInvalid) && !q.At.IsZero() {
+		q.At = firn.Point{}
+		result, err = x.Query(ctx, q, who)
+	}
+	if err == nil && result.Views[0].Version != t.Version {
+		return nil, firn.Errorf(firn.ErrUnavailable, "the view %s got a new version while its feed was read; try again", t.Name)
+	}
+	return result.Rows, err
+}
+
+// addEarlier adds rows until the page is full, and returns the others.
+func (p *pager) addEarlier(rows [][]any) [][]any {
+	for ; len(rows) > 0 && !p.isFull(); rows = rows[1:] {
+		p.page.Rows, p.bytes = append(p.page.Rows, rows[0]), p.bytes+wire.SQLRowBytes(rows[0])
+	}
+	return rows
+}
