@@ -79,6 +79,7 @@ func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.S
 		w := watching{query: q, tries: t}
 		rewatch.Run(ctx, yield, func(yield func(firn.SQLResult, error) bool) error {
 			w.yield, w.sum = yield, [sha256.Size]byte{}
+			t.last, t.said = nil, nil // or later errors would wrap the failure
 			t.progress()
 			_, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) })
 			return err

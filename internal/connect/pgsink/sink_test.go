@@ -3,15 +3,20 @@
 package pgsink_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/connect/pgsink"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
 func TestKillAndResume(t *testing.T) {
@@ -199,6 +204,31 @@ func TestStopsBeforeAFailure(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStopsWhileItStages(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.fill(3, "a")
+	w.catchUp().Want(t, 0)
+	var start wire.FeedPage
+	for page, err := range w.db.FollowView(t.Context(), "notes", "") {
+		start = must(page, err)
+		break
+	}
+	start.CaughtUp = false
+	stop := wire.FeedPage{Columns: start.Columns, Checkpoint: start.Checkpoint, Stopped: "stopped", Removed: []string{"note-1"}}
+	feed := func(context.Context, string, string) iter.Seq2[wire.FeedPage, error] {
+		return func(yield func(wire.FeedPage, error) bool) { _ = yield(start, nil) && yield(stop, nil) }
+	}
+	for _, table := range []string{"notes", "late"} {
+		o := pgsink.Options{View: "notes", URL: w.to, Table: table, UntilCaughtUp: true, Note: func(string) {}, Progress: func(pgsink.Status) {}}
+		if _, err := pgsink.Run(t.Context(), feed, o); !errors.Is(err, firn.ErrProgram) {
+			t.Errorf("%s: %v", table, err)
+		}
+	}
+	w.want("SELECT _key FROM notes ORDER BY 1", "note-0\nnote-2")
+	w.want("SELECT tablename FROM pg_tables WHERE schemaname = 'public' ORDER BY 1", "firn_sinks\nnotes")
 }
 
 func TestRefusals(t *testing.T) {

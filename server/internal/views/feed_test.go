@@ -181,6 +181,24 @@ personal: [{type: Set, subject: person, replace: {/name: ""}}]`), firn.Any))
 	}
 }
 
+func TestFeedRemovesARowThatAnErasureFails(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`
+upcaster: people
+tags: [{type: Set, key: person, value: /person}]
+personal: [{type: Set, subject: person, replace: {/at: erased}}]`), firn.Any))
+	n.define(notesView)
+	n.append("note-1", `Set {"person": "ann", "at": "1990-03-01"}`)
+	n.append("note-2", `Set {"person": "bob", "at": "1991-03-01"}`)
+	m := &mirror{node: n, name: "notes", stops: true}
+	m.catchUp()
+	check(n.erase(firn.EraseRequest{Subject: "person:ann", Force: true, Purge: true}))
+	if m.read(-1); m.stopped == nil || len(m.rows) != 1 || m.rows["note-2"] == nil {
+		t.Errorf("the copy has %v, and %v", m.rows, m.stopped)
+	}
+}
+
 func TestStoppedFeedListsInPages(t *testing.T) {
 	t.Parallel()
 	n := start(t)

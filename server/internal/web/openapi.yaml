@@ -1100,6 +1100,7 @@ paths:
         - {name: checkpoint, in: query, schema: {type: string}, description: The `checkpoint` of the previous page. It is valid on the node that returned it}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 4096}, description: The maximum number of rows and removed keys. The default is 4096. A page also ends at about 1 MiB}
         - {name: wait, in: query, schema: {type: string}, description: 'How long to wait if there are no changes yet. The default is `20s`, and the node waits at most one minute'}
+        - {name: allow-incomplete, in: query, schema: {type: boolean}, description: Do not stop while the view lacks an event. Rows that fail are removed}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
         - {$ref: "#/components/parameters/timeout"}
@@ -1180,7 +1181,7 @@ paths:
       parameters:
         - {name: sql, in: query, required: true, schema: {type: string}, description: One SELECT}
         - {name: args, in: query, schema: {type: string}, description: "The query's arguments as JSON, in the same form as in SQLRequest"}
-        - {name: strict, in: query, schema: {type: boolean}, description: Fail the query if a view has failed rows}
+        - {name: allow-incomplete, in: query, schema: {type: boolean}, description: Answer with a warning although an event is missing from a view}
         - {name: fail-on-warning, in: query, schema: {type: boolean}, description: Fail the query if the result would have a warning}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
@@ -2162,14 +2163,14 @@ components:
       type: object
       required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]
       properties:
-        start: {type: string, enum: [new, other-history, other-version, expired], description: 'Why the feed starts from the beginning with this page. If it is set, discard the rows that you have'}
+        start: {type: string, enum: [new, other-history, other-version, expired, erased, resumed], description: 'Why the feed starts from the beginning with this page. If it is set, discard the rows that you have'}
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}, description: '`_key`, the view''s columns, `_position` and `_partial`'}
         rows: {type: array, items: {type: array, items: {}}, description: 'New or changed rows, with values as in a SQL result'}
         removed: {type: array, items: {type: string}, description: Keys that have no row. You may never have had one}
         checkpoint: {type: string}
         caught_up: {type: boolean, description: 'After you apply this page, your rows match the view at the page''s position'}
         pending: {type: integer, description: The number of changes after this page. A row may count several times}
-        position: {type: integer, description: The view's position when the page was read}
+        position: {type: integer, description: 'The view''s position when the page was read, or that of your rows if the feed has stopped'}
         version: {type: integer, description: The version of its definition}
         total: {type: integer, description: The number of rows in the view}
         failed: {type: integer, description: Rows that are missing because they have failed}
@@ -2178,6 +2179,8 @@ components:
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
+        stopped: {type: string, description: 'Why the feed has stopped, and what to do. Until the repair, pages only remove erased values, and `pending` is 1 if more follow'}
+        erasing: {type: boolean, description: The page is part of a listing that has started with `erased`. That ends with the page whose `pending` is 0}
     FoldCheck:
       type: object
       required: [streams, events, failed, failures]
@@ -2550,7 +2553,7 @@ components:
         at: {type: [integer, string], description: 'A position, or a timestamp such as `2026-03-01`. The default is now'}
         wait_for: {type: integer, description: Run the query on this node once its views have reached this position}
         local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
-        strict: {type: boolean, description: Fail the query if a view has failed rows}
+        allow_incomplete: {type: boolean, description: Answer with a warning although an event is missing from a view}
         fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
     SQLResult:
       type: object

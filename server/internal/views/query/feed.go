@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"time"
-	"unicode/utf8"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -56,7 +55,7 @@ func (x *Executor) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Call
 		}
 		p.page.Checkpoint = p.at.String()
 		page, from = p.page, p.at
-		return cmp.Or(err, p.invalid)
+		return err
 	}
 	if err := read(); err != nil || !page.IsEmpty() {
 		return page, err
@@ -93,9 +92,8 @@ type pager struct {
 
 	allowIncomplete bool
 
-	page    wire.FeedPage
-	bytes   int
-	invalid error // about a value that the page cannot hold
+	page  wire.FeedPage
+	bytes int
 }
 
 func (p *pager) fill(history string) error {
@@ -236,7 +234,7 @@ func (p *pager) listChanges() error {
 			if err := p.db.Each(sql, p.addRow, key); err != nil {
 				return false, err
 			}
-			if len(p.page.Rows) == rows && utf8.ValidString(key) {
+			if len(p.page.Rows) == rows {
 				p.page.Removed = append(p.page.Removed, key)
 				p.bytes += jsonBytes(key)
 			}
@@ -254,10 +252,6 @@ func (p *pager) addRow(stmt *sqlite3.Stmt) {
 			c = p.table.Columns[i-1]
 		}
 		value := valueIn(stmt, i, sqlrewrite.Numbers{Encoded: c.Type == firn.DecimalColumn})
-		if text, ok := value.(string); ok && !utf8.ValidString(text) {
-			p.invalid = firn.Errorf(firn.ErrInvalid, "the column %s of the row with _position %d is not valid UTF-8; change the view %s to store such bytes with @base64",
-				p.page.Columns[i].Name, stmt.ColumnInt64(len(row)-2), p.table.Name)
-		}
 		if row[i] = valueAs(c, value); row[i] == nil {
 			row[i] = value
 		}

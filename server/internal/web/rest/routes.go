@@ -149,7 +149,7 @@ var Routes = []Route{
 	{"GET /v1/views", fresh, 0, withoutBody(listViews)},
 	{"GET /v1/views/suggestion", "category", 0, withoutBody(suggestView)},
 	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, withoutBody(listViewFailures)},
-	{"GET /v1/views/{name}/feed", "checkpoint limit wait" + fresh, Waits, withoutBody(readViewFeed)},
+	{"GET /v1/views/{name}/feed", "checkpoint limit wait allow-incomplete" + fresh, Waits, withoutBody(readViewFeed)},
 	{"POST /v1/views/{name}/rebuild", "", Leader, withoutBody(rebuildView)},
 
 	// node
