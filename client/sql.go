@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/rewatch"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -83,10 +84,14 @@ func (c *Client) WatchSQL(ctx context.Context, q firn.SQLQuery) iter.Seq2[firn.S
 		if t.spread {
 			t.count = int(c.followed.Add(1))
 		}
-		w := watching{query: q, tries: t, yield: yield}
-		if _, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) }); err != nil {
-			yield(firn.SQLResult{}, err)
-		}
+		w := watching{query: q, tries: t}
+		rewatch.Run(ctx, yield, func(yield func(firn.SQLResult, error) bool) error {
+			w.yield, w.sum = yield, [sha256.Size]byte{}
+			t.last, t.said = nil, nil // or later errors would wrap the failure
+			t.progress()
+			_, err := askViews(ctx, t, func(*tries) (struct{}, error) { return struct{}{}, w.attempt(ctx) })
+			return err
+		})
 	}
 }
 
