@@ -101,9 +101,6 @@ func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*na
 	if err != nil {
 		return err
 	}
-	for _, q := range queries {
-		notes = append(notes, q.Warnings...)
-	}
 	if s.printNotes(notes); failed > 0 {
 		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(results)), "test"))
 	}

@@ -107,13 +107,13 @@ DELETE FROM pays;
 	}
 }
 
-func TestDoubtfulQueriesGetANote(t *testing.T) {
+func TestWrongQueriesFailTheTests(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	const correct = "-- name: share\n-- params: zone text, n integer\nSELECT 100 / count(*) FROM pays WHERE zone = :zone AND cents > :n\n"
 	c.ok("test", withQueries(t, correct, paysView, paysTest))
 	doubtful := withQueries(t, "-- name: ungrouped\nSELECT count(*), zone FROM pays", paysView, paysTest)
-	c.fails(exitOther, "query ungrouped: the column zone is neither in GROUP BY", "test", doubtful)
+	c.fails(exitOther, "the column zone is neither in GROUP BY", "test", doubtful)
 }
 
 func TestTypesNotesAVersionWithoutASchema(t *testing.T) {

@@ -27,8 +27,6 @@ type Query struct {
 	Params  []Value
 	Columns []Value // see [Query.SetColumns]
 
-	Warnings []string // that a store has about the statement, whatever its rows and arguments are
-
 	notNull     []string
 	linesBefore int // in its file, before the statement
 }

@@ -3,7 +3,6 @@ package scenario
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -63,12 +62,6 @@ func describe(ctx context.Context, db *server.Embedded, q *namedquery.Query, vie
 		if c.StaticType == firn.RealColumn && c.Type != firn.RealColumn && mayReadDecimals {
 			columns[i].Type = firn.DecimalColumn
 		}
-	}
-	explained := q.Sample(nil) // on an empty store, running it may divide by zero
-	explained.SQL = "EXPLAIN QUERY PLAN " + explained.SQL
-	plan, _ := db.SQL(ctx, explained) // it fails only if the statement is an EXPLAIN itself
-	for _, w := range plan.Warnings {
-		q.Warnings = append(q.Warnings, fmt.Sprintf("query %s: %s (%s)", q.Name, w.Message, q.Place))
 	}
 	return q.SetColumns(columns)
 }

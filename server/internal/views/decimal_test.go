@@ -237,17 +237,6 @@ func TestLongDecimalsInFeedsLedgersAndTenantsRows(t *testing.T) {
 	n.wantNoFaults()
 }
 
-func TestAnUncheckedStatementGetsDecimalsAsReals(t *testing.T) {
-	t.Parallel()
-	n, sql := startBills(t), "SELECT 1"
-	for range 16 {
-		sql = "WITH c(x) AS (SELECT 1 UNION SELECT x + 0.1 FROM c WHERE x < (" + sql + ")) SELECT x FROM c"
-	}
-	sql = "SELECT net, net + tax, round(net / 3, 2) FROM bills WHERE net > (" + sql + ")"
-	n.wantAnswer(firn.SQLQuery{SQL: sql}, map[string]string{"rows": `[[50.00,59.50,16.67]]`, "warning": "could not be checked"})
-	n.want("SELECT net FROM bills WHERE paid = 0.3", "[[0.10]]")
-}
-
 func TestTheZerosOfDecimalsCountTowardsTheSizeOfAnAnswer(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -63,14 +63,11 @@ func TestSearchIsLinear(t *testing.T) {
 }
 
 // A connection serves many queries, and the functions must keep nothing from the one before.
-func TestFunctionsWarnInEachAnswer(t *testing.T) {
+func TestFunctionsFailEachQueryByItself(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	for _, text := range []string{"soon", "later"} {
-		warnings := n.ask(firn.SQLQuery{SQL: `SELECT date(?)`, Args: []any{text}}).Warnings
-		if len(warnings) != 1 || !strings.Contains(warnings[0].Message, text) {
-			t.Errorf("date(%q) warns %v", text, warnings)
-		}
+		n.wantAnswer(firn.SQLQuery{SQL: `SELECT date(?)`, Args: []any{text}}, map[string]string{"error": text})
 	}
 	n.refuses(`SELECT date(now(), '-1 week')`, firn.ErrInvalid, "'-7 days'")
 	n.want(`SELECT value FROM json_each('["Zoe", "Öl"]') ORDER BY value COLLATE unicode`, `[["Öl"],["Zoe"]]`)

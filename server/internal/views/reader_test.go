@@ -153,9 +153,9 @@ func TestCancelAtRandomInstants(t *testing.T) {
 	statements := []string{
 		`SELECT count(*) FROM sales`, // the only one that ends by itself
 		`SELECT count(*) FROM sales, generate_series(1, 1e15)`,
-		`SELECT max(random() || datetime('now', 'localtime')) FROM sales, generate_series(1, 1e15)`,
+		`SELECT max(random() || datetime('now', 'Europe/Berlin')) FROM sales, generate_series(1, 1e15)`,
 		`SELECT count(DISTINCT printf('%.*c', 500000, 'x') || value) FROM generate_series(1, 1e15)`,
-		`SELECT sum(total), replace(e.type, 'o', 'a') FROM generate_series(1, 1e15) g, sales s JOIN events e ON e.stream = s._key
+		`SELECT sum(total), min(replace(e.type, 'o', 'a')) FROM generate_series(1, 1e15) g, sales s JOIN events e ON e.stream = s._key
 			WHERE s.sold > '2020-01-01' GROUP BY g.value % 7`,
 	}
 	var all sync.WaitGroup

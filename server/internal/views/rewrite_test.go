@@ -162,13 +162,17 @@ func TestRewritingFollowsTheDefinition(t *testing.T) {
 	}
 }
 
-func TestUncheckedStatementRunsWithAWarning(t *testing.T) {
+func TestAStatementThatCannotBeRewrittenIsRefused(t *testing.T) {
 	t.Parallel()
 	sql := "SELECT 1"
 	for range 16 {
 		sql = "WITH c(x) AS (SELECT 1 UNION SELECT x + 0.1 FROM c WHERE x < (" + sql + ")) SELECT x FROM c"
 	}
-	start(t).wantAnswer(firn.SQLQuery{SQL: sql}, map[string]string{"rows": `[[1]]`, "warning": "could not be checked (it is too complex)"})
+	n := start(t)
+	n.refuses(sql, firn.ErrInvalid, "cannot be evaluated exactly (it is too complex)")
+	for _, ordinary := range []string{"SELECT 0.1 + 0.2;", "; SELECT 0.1 + 0.2 ;; -- end", "/* a */ VALUES (0.1 + 0.2) /* open", "\ufeffSELECT 0.1 + 0.2"} {
+		n.want(ordinary, "[[0.3]]")
+	}
 }
 
 func TestTypesOfTimesInIndexedText(t *testing.T) {
@@ -180,10 +184,8 @@ func TestTypesOfTimesInIndexedText(t *testing.T) {
 	n.define(`{view: logs, category: log, columns: {at: text, us: text, z: text}, indexes: [[at], [us]]}`)
 	for condition, want := range map[string]map[string]string{
 		"at BETWEEN datetime(now(), '-1 hour') AND now()": {"rows": "[[2]]"},
-		"z > '2026-03-01 11:00'":                          {"warning": "in a different format"},
-		"z > '2026-03-01T11:00:00+09:00'":                 {"warning": "in a different format"},
 		"z > '2026-03-01T11:00:00+00:00'":                 {"rows": "[[0]]"},
-		"us > now()":                                      {"warning": "03/01/2027"},
+		"us > now()":                                      {"error": "03/01/2027"},
 	} {
 		n.wantAnswer(firn.SQLQuery{SQL: "SELECT count(*) FROM logs WHERE " + condition}, want)
 	}

@@ -168,7 +168,7 @@ func randomTenantChange(random *rand.Rand, tenant string) func(sharedStore) {
 func compareTenant(random *rand.Rand, shared, alone sharedStore, feeds map[string]*[2]tenantFeed) {
 	t, ctx := shared.t, shared.t.Context()
 	same := func(what string, ask func(*client.Client) string) {
-		ask(shared.admin) // who leaves its statements and samples in the same connections
+		ask(shared.admin) // who leaves its statements in the same connections
 		got := ask(shared.tenant)
 		for _, want := range []string{ask(alone.tenant), ask(alone.admin)} {
 			if got != want {

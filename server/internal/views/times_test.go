@@ -50,13 +50,12 @@ func TestOnlyISOTextsCompareAsTimes(t *testing.T) {
 	n.want("SELECT revision FROM events WHERE data->>'a' = '2026-03-01T00:00:00Z ERR'", "[[5]]")
 }
 
-func TestLocalTimeBesideAnyZoneWarns(t *testing.T) {
+func TestLocalTimeBesideAnyZoneIsRefused(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	for zone, warnings := range map[string]int{"": 0, "+01:00": 1, " UTC": 1, " Europe/Berlin": 1} {
-		got := n.ask(firn.SQLQuery{SQL: "SELECT local(now(), 'Asia/Tokyo') > '2026-03-01 14:30" + zone + "'"})
-		if len(got.Warnings) != warnings {
-			t.Errorf("the zone %q gives the warnings %v, want %d", zone, got.Warnings, warnings)
-		}
+	const sql = "SELECT local(now(), 'Asia/Tokyo') > '2026-03-01 14:30"
+	n.want(sql+"'", "[[1]]")
+	for _, zone := range []string{"+01:00", " UTC", " Europe/Berlin"} {
+		n.refuses(sql+zone+"'", firn.ErrInvalid, "which is in UTC")
 	}
 }

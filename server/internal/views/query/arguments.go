@@ -20,6 +20,8 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 		byName := name != "" && strings.Trim(name[1:], "0123456789") != ""
 		var arg any
 		switch {
+		case strings.Contains(name, "::"): // which SQLite takes for a part of the name
+			return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.64s%s", name, spellingAdvice(name))
 		case byName:
 			var found bool
 			if arg, found = r.Named[name[1:]]; !found {
@@ -33,7 +35,7 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 		default:
 			arg = r.Args[i-1]
 		}
-		if r.rewritten.TextArgs[i] || !r.unchecked && sqlrewrite.IsLongArgument(arg) {
+		if r.rewritten.TextArgs[i] || sqlrewrite.IsLongArgument(arg) {
 			arg = sqlrewrite.ArgumentText(arg)
 		}
 		if err := schema.Bind(stmt, i, arg); err != nil {

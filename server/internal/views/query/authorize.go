@@ -84,7 +84,7 @@ func (r *run) authorizeFunction(name, within string) error {
 		return firn.Errorf(firn.ErrInvalid, "the function match is not allowed in queries; to search, write matches(text, words)")
 	}
 	if !sqlfunc.Allowed(name) {
-		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; firn docs reference/sql lists those that are", name)
+		return firn.Errorf(firn.ErrInvalid, "the function %.64s is not allowed in queries; firn docs reference/sql lists those that are%s", name, spellingAdvice(name+"("))
 	}
 	return nil
 }

@@ -115,6 +115,12 @@ func describe(sql string, err error) string {
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}
+	if name, found := strings.CutPrefix(messageOf(err), "no such function: "); found {
+		return text + spellingAdvice(name+"(")
+	}
+	if detail != nil && detail.SQL() != "" { // it is about the text, and not about a value
+		text += spellingAdvice(sql)
+	}
 	return text
 }
 
@@ -152,6 +158,9 @@ func (r *run) errNoTable(name string) error {
 		return firn.Errorf(firn.ErrProgram, "the view %s has no rows: %s", view, l.Trouble)
 	case isHistory && !l.Shown().History:
 		return firn.Errorf(firn.ErrNotFound, "the view %s keeps no history; define it with history: true", view)
+	}
+	if advice := spellingAdvice(name + "("); advice != "" && strings.Contains(r.SQL, name+"(") {
+		return firn.Errorf(firn.ErrInvalid, "there is no function %.64s%s", name, advice)
 	}
 	return errNoView(r.catalog, r.who, "table", name, definition.EventsTable)
 }

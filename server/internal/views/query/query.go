@@ -59,7 +59,6 @@ type run struct {
 	compiled  bool
 	events    bool
 	clock     bool
-	unchecked bool // it runs as the user wrote it
 	decimals  bool // it reads a decimal column
 	places    int  // the most that those have
 
@@ -268,9 +267,6 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		return result, r.failure // an error of SQLite would cost the connection
 	}
 	if err = cmp.Or(r.functions.Err(), err); err != nil {
-		return result, err
-	}
-	if err := r.checkTextOrder(reader); err != nil {
 		return result, err
 	}
 	result.Position = r.at

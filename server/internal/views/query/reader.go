@@ -9,7 +9,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/cores"
-	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
@@ -47,7 +46,6 @@ type reader struct {
 
 	statements statementCache
 	rewrites   rewriteCache
-	samples    map[sqlrewrite.TableColumn]orderSample
 	virtual    []string // the registered tables of builds
 	discarded  bool
 	deeper     bool // its limit on the depth of expressions is raised
@@ -56,7 +54,7 @@ type reader struct {
 func newReader(path string) *reader {
 	return &reader{
 		path: path, defined: map[string]string{}, builds: map[string]schema.Progress{},
-		statements: statementCache{}, samples: map[sqlrewrite.TableColumn]orderSample{},
+		statements: statementCache{},
 	}
 }
 

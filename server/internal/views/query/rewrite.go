@@ -2,9 +2,7 @@ package query
 
 import (
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -12,7 +10,6 @@ import (
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
-	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // compileRewritten compiles the statement as package sqlrewrite has changed it. Only if that fails
@@ -35,24 +32,14 @@ func (r *run) compileRewritten(reader *reader) (*sqlite3.Stmt, error) {
 	if refusal, ok := errors.AsType[*sqlrewrite.Refusal](failure); ok {
 		return original, firn.Errorf(firn.ErrInvalid, "%s, %s; %s", refusal.Fault, placeIn(r.SQL, r.SQL[refusal.Offset:]), refusal.Advice)
 	}
-	if failure == nil {
-		var stmt *sqlite3.Stmt
-		if stmt, failure = r.compileDeeper(reader); failure == nil {
-			original.Close()
-			return stmt, nil
-		}
-		stmt.Close()
-		r.failure = nil
-	}
 	original.Close()
-	r.rewritten, r.unchecked, reader.run = &sqlrewrite.Result{SQL: r.SQL}, true, nil
-	r.warn(firn.SQLWarning{Kind: firn.WarnStatement, Message: fmt.Sprintf(
-		"the statement could not be checked (%.100s), so its arithmetic is binary, computed times compare as text, and LIKE supports only ASCII; simplify it", messageOf(failure))})
-	if err := r.defineTables(reader); err != nil {
-		return nil, err
+	var stmt *sqlite3.Stmt
+	if failure == nil {
+		if stmt, failure = r.compileDeeper(reader); !errors.Is(failure, sqlite3.ERROR) {
+			return stmt, failure
+		}
 	}
-	reader.run = r
-	return r.compile(reader, r.SQL)
+	return stmt, firn.Errorf(firn.ErrInvalid, "the statement cannot be evaluated exactly (%.100s); simplify it", messageOf(failure))
 }
 
 // findDeclaredTypes asks SQLite about the user's text, if rewriting has hidden the types of columns.
@@ -65,19 +52,6 @@ func (r *run) findDeclaredTypes(reader *reader) {
 		r.rewritten.DeclaredTypes = append(r.rewritten.DeclaredTypes, stmt.ColumnDeclType(i))
 	}
 	stmt.Close()
-}
-
-// withReals converts the decimals in the SELECT of a table, for a statement that is not rewritten.
-func (r *run) withReals(name, selects string) string {
-	var list []string
-	for _, c := range r.describeTable(name).Columns {
-		if column := schema.Quoted(c.Name); c.Type == firn.DecimalColumn {
-			list = append(list, sqlfunc.Plain+"("+column+") AS "+column)
-		} else {
-			list = append(list, column)
-		}
-	}
-	return "SELECT " + strings.Join(list, ", ") + " FROM (" + selects + ")"
 }
 
 // compileDeeper allows for the levels that rewriting has added. The limits are for the user's text.

@@ -154,9 +154,6 @@ func (r *run) defineTables(reader *reader) error {
 		}
 	}
 	for name, selects := range wanted {
-		if r.unchecked && selects != "" {
-			selects = r.withReals(name, selects)
-		}
 		if err := reader.define(name, selects); err != nil {
 			return err
 		}

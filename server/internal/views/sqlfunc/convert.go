@@ -18,18 +18,21 @@ import (
 const (
 	ToNumber   = "_firn_number"
 	TryNumber  = "_firn_try_number"
-	ToBoolean  = "_firn_boolean" // also converts numbers
-	TryBoolean = "_firn_try_boolean"
-	ToTime     = "_firn_time" // to the stored form
+	TryBoolean = "_firn_try_boolean" // also converts numbers
+	ToTime     = "_firn_time"        // to the stored form
 	TryTime    = "_firn_try_time"
 )
 
-// ToTruth is [ToBoolean] for a condition, which gets no long number.
+// ToTruth converts a condition to 1 or 0, or fails.
 const ToTruth = "_firn_truth"
 
 // CastTime is [ToTime] for timestamps of every form. A comparison reads only those that begin like
 // 2026-03-01, because [TextBefore] and [TextAfter] must bound them.
 const CastTime = "_firn_cast_time"
+
+// OrderTime is [TryTime] for a comparison by order. It fails on a number and on a misspelt time, but
+// not on a word such as 'never'.
+const OrderTime = "_firn_order_time"
 
 // The functions that write a time so that it compares rightly, as text, with the results of datetime
 // or date. They keep the digits that these lack, unless all are zero.
@@ -38,7 +41,8 @@ const (
 	LikeDate     = "_firn_like_date"
 )
 
-// The functions that give a text before and after all ways to write a time.
+// The functions that give a text before and after all ways to write a time. Their second argument is
+// the least or greatest text that is to be bounded.
 const (
 	TextBefore = "_firn_text_before"
 	TextAfter  = "_firn_text_after"
@@ -58,10 +62,8 @@ const (
 )
 
 var (
-	usedAsNumber  = &cause{firn.WarnType, "the text %s is not a valid number; write numbers like 1234.50, or filter out such rows"}
-	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, but is neither true nor false; compare it with a value, or filter out such rows"}
-	usedAsTime    = &cause{firn.WarnType, "the value %s is not a valid time; write times like 2026-03-01T14:30:00Z, convert seconds with datetime(x, 'unixepoch'), or filter out such rows"}
-	noInteger     = &cause{firn.WarnPrecision, "%v is too large for an integer, so CAST gives the nearest one; cast it to decimal, or to text"}
+	usedAsNumber = &cause{firn.WarnType, "the text %s is not a valid number; write numbers like 1234.50, or filter out such rows"}
+	noInteger    = &cause{firn.WarnPrecision, "%v is too large for an integer, so CAST gives the nearest one; cast it to decimal, or to text"}
 )
 
 // IsNumber reports whether SQLite reads a whole text as a number.
@@ -93,24 +95,20 @@ func ParseTruth(text string) (truth, ok bool) {
 	return false, false
 }
 
-// IsTimePrefix reports whether a text has the shape of a time's beginning, such as "2026-03".
+// IsTimePrefix reports whether a text is the beginning of a valid time, such as "2026-03".
 func IsTimePrefix(text string) bool {
-	const shape = "0000-00-00T00:00:00.000000"
-	if len(text) > len(shape) {
+	const earliest = "0000-01-01T00:00:00.000000"
+	if len(text) > len(earliest) {
 		return false
 	}
 	for i, c := range []byte(text) {
-		switch {
-		case c == ' ':
-			c = 'T'
-		case '0' <= c && c <= '9':
-			c = '0'
-		}
-		if c != shape[i] {
+		isDigit := beginsWithDigit([]byte{c}) && beginsWithDigit([]byte{earliest[i]})
+		if isSeparator := c == earliest[i] || c == ' ' && earliest[i] == 'T'; !isDigit && !isSeparator {
 			return false
 		}
 	}
-	return true
+	r, ok := parseDateAndClock([]byte(text + earliest[len(text):]))
+	return ok && r.excessDays == 0
 }
 
 // keep returns a value that could not be converted. A nil cause gives no warning.
@@ -168,48 +166,64 @@ func convertToInteger(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	ctx.ResultFloat(n.real())
 }
 
-func convertToBoolean(otherwise *cause) scalar {
-	toNumber := convertToNumber(otherwise)
-	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		if args[0].Type() == sqlite3.TEXT {
-			if truth, ok := ParseTruth(args[0].Text()); ok {
-				ctx.ResultBool(truth)
-				return
-			}
-		}
-		toNumber(s, ctx, args)
+func tryBoolean(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if n, ok := s.read(args[0]); ok {
+		s.resultNumber(ctx, n)
+	} else if truth, ok := ParseTruth(args[0].Text()); ok {
+		ctx.ResultBool(truth)
+	} else {
+		ctx.ResultValue(args[0])
 	}
 }
 
 func convertToTruth(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if n, ok := s.read(args[0]); !ok {
-		convertToBoolean(usedAsBoolean)(s, ctx, args)
-	} else if n.typ != sqlite3.NULL {
+	if n, isNumber := numberIn(args[0]); isNumber {
 		ctx.ResultBool(n.sign() != 0)
+	} else if args[0].Type() != sqlite3.NULL {
+		text := strings.Trim(args[0].Text(), spaces)
+		truth, ok := ParseTruth(text)
+		if !ok && text != "0" && text != "1" {
+			s.fail("the text %s is used as a boolean, but is neither true nor false; compare it with a value, or filter out such rows", shown(args[0]))
+		}
+		ctx.ResultBool(truth || text == "1")
 	}
 }
 
-func convertToTime(stored func(string) (string, bool), otherwise *cause) scalar {
+// convertToTime makes a function that fails on what is no time, unless it tolerates that text.
+func convertToTime(stored func(string) (string, bool), tolerates func(string) bool) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		switch v := args[0]; v.Type() {
-		case sqlite3.NULL:
-		case sqlite3.TEXT:
-			if r, ok := parseReading(v.RawText()); ok && r.excessDays == 0 && r.inRange() { // without allocating
-				s.resultText(ctx, r.appendStored(s.buffer[:0]))
-				return
-			}
-			switch text, isTime := stored(v.Text()); {
-			case isTime:
-				ctx.ResultText(text)
-			case len(text) >= len("2006") && IsTimePrefix(text):
-				ctx.ResultText(strings.Replace(text, " ", "T", 1))
-			default:
-				s.keep(ctx, v, otherwise)
-			}
+		v := args[0]
+		typ := v.Type()
+		if typ == sqlite3.NULL {
+			return
+		}
+		if r, ok := parseReading(v.RawText()); ok && r.excessDays == 0 && r.inRange() { // without allocating
+			s.resultText(ctx, r.appendStored(s.buffer[:0]))
+			return
+		}
+		switch text, isTime := stored(v.Text()); {
+		case isTime && typ == sqlite3.TEXT:
+			ctx.ResultText(text)
+		case !tolerates(text):
+			s.failNoTime(v)
+		case typ == sqlite3.TEXT && IsTimePrefix(text):
+			ctx.ResultText(strings.Replace(text, " ", "T", 1))
 		default:
-			s.keep(ctx, v, otherwise)
+			ctx.ResultValue(v)
 		}
 	}
+}
+
+func isPartOfTime(text string) bool { return len(text) >= len("2006") && IsTimePrefix(text) }
+
+// sortsBesideTimes reports whether a text that is no time has a meaningful place among times: it is a
+// word, the beginning of a time, or a date followed by words.
+func sortsBesideTimes(text string) bool {
+	if !beginsWithDigit(withoutSign([]byte(text))) && !isKey(text) || IsTimePrefix(text) {
+		return true
+	}
+	date := len(time.DateOnly)
+	return len(text) > date && IsTimePrefix(text[:date]) && strings.Trim(text, digits+"+-:.TZ ") != ""
 }
 
 func storedIfISO(text string) (string, bool) {
@@ -248,12 +262,14 @@ func subtractDays(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-// dayBound gives the date some days from a time, or else a text that bounds nothing.
+// dayBound gives the date some days from a time, or else a text that bounds nothing. That is also the
+// result if the column has a text that is no time, which the comparison must see in order to fail.
 func dayBound(days int64, unbounded string) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		r, ok := parseReading(args[0].RawText())
 		r.micros += days * day
-		if ok && r.excessDays == 0 && year0 <= r.micros && r.micros < year10000 {
+		_, areTimes := parseReading(args[1].RawText())
+		if ok && areTimes && r.excessDays == 0 && year0 <= r.micros && r.micros < year10000 {
 			s.resultText(ctx, r.appendDate(s.buffer[:0]))
 		} else {
 			ctx.ResultText(unbounded)

@@ -12,8 +12,8 @@ import (
 )
 
 // SQLite's date functions answer NULL to whatever they do not understand, know no zones, and
-// cannot be called by a function that replaces them. These give the same results wherever SQLite
-// gives one; TestDatesAgreeWithSQLite compares them.
+// cannot be called by a function that replaces them. These fail instead, and stop at the end of a
+// month as PostgreSQL does. Their other results are SQLite's; TestDatesAgreeWithSQLite compares them.
 
 // ExactDatetime is like datetime, but keeps the microseconds and gives the stored form.
 const ExactDatetime = "_firn_datetime"
@@ -21,67 +21,14 @@ const ExactDatetime = "_firn_datetime"
 // FractionDatetime keeps them in the form of datetime.
 const FractionDatetime = "_firn_fraction_datetime"
 
-// EquatedDatetime is datetime for results that are matched with each other. It warns if two times
-// differ only within a second.
-const EquatedDatetime = "_firn_equated_datetime"
-
-// SameSecond(a, b) reports whether two results of [ExactDatetime] are equal as datetime shows them.
-// It warns if they are so only because their fractions are cut off.
-const SameSecond = "_firn_same_second"
-
-var (
-	cutFraction  = &cause{firn.WarnPrecision, "%s and %s count as equal, because datetime gives whole seconds; add the modifier 'subsec' or use CAST(x AS timestamp), or compare unixepoch(x) if seconds are meant"}
-	noTime       = &cause{firn.WarnType, "%s is not a valid time, so a date function returns NULL; write times like 2026-03-01T14:30:00Z, or filter out such rows"}
-	numberAsTime = &cause{firn.WarnType, "a date function takes the number %s as days since 4714 BC; for seconds since 1970 write datetime(n, 'unixepoch'), and write a date like '2026-03-01'"}
-	needlessUnit = &cause{firn.WarnType, "%s is not a number, so 'unixepoch' and 'julianday' give NULL; leave the modifier out, or write 'auto'"}
-	beyondRange  = &cause{firn.WarnType, "a time computed from %s is after the year 9999 or before 4714 BC, and becomes NULL; check the units: 'unixepoch' takes seconds, not milliseconds"}
-	missingDay   = &cause{firn.WarnStatement, "%s results in a day that the month does not have, and overflows into the next month; add 'floor' for the month's last day, as in date(t, '+1 month', 'floor'), or 'ceiling' to allow the overflow"}
-)
+// failNoTime is for a value that is used as a time.
+func (s *Statement) failNoTime(v sqlite3.Value) {
+	s.fail("%s is not a valid time; write times like 2026-03-01T14:30:00Z, convert seconds since 1970 with datetime(x, 'unixepoch') "+
+		"and other formats with CAST(x AS timestamp), or keep only the rows WHERE pg_input_is_valid(x, 'timestamp')", shown(v))
+}
 
 func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
 	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
-}
-
-func sameSecond(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	a, b := args[0].RawText(), args[1].RawText()
-	if a == nil || b == nil {
-		return
-	}
-	secondA, _, _ := bytes.Cut(a, []byte("."))
-	secondB, _, _ := bytes.Cut(b, []byte("."))
-	same := bytes.Equal(secondA, secondB)
-	if same && !bytes.Equal(a, b) && s.isNew(cutFraction) {
-		s.warn(cutFraction, string(a), string(b))
-	}
-	ctx.ResultBool(same)
-}
-
-func equatedDatetime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	const secondsMax = 50_000
-	r, ok := s.evaluate(ctx, args)
-	if !ok {
-		return
-	}
-	s.resultText(ctx, r.appendDatetime(s.buffer[:0]))
-	if !s.isNew(cutFraction) {
-		return
-	}
-	whole := r.micros - r.since(second)
-	earlier, seen := s.seconds[whole]
-	switch {
-	case seen:
-	case len(s.seconds) < secondsMax:
-		if s.seconds == nil {
-			s.seconds = map[int64]int64{}
-		}
-		s.seconds[whole] = r.micros
-		return
-	default: // it cannot be remembered, so any fraction may matter
-		earlier = whole
-	}
-	if earlier != r.micros {
-		s.warn(cutFraction, string(reading{micros: earlier}.appendStored(nil)), string(reading{micros: r.micros}.appendStored(nil)))
-	}
 }
 
 // date has a shortcut for stored times, since reports call it for every row.
@@ -92,7 +39,9 @@ func date(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 			return
 		}
 	}
-	if r, ok := s.evaluate(ctx, args); ok {
+	if r, ok := s.evaluate(ctx, args); ok && r.lacksDate {
+		s.failNoTime(args[0])
+	} else if ok {
 		s.resultText(ctx, r.appendDate(s.buffer[:0]))
 	}
 }
@@ -133,25 +82,25 @@ func timediff(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if to.unixMilli() < from.unixMilli() {
 		sign, direction = '-', -1
 	}
-	restAfter := func(months int) int64 {
+	restAfter := func(months int, last modifierKind) int64 {
 		moved := from
 		moved.addMonths(direction * months)
+		moved.settleDay(last)
 		return int64(direction) * (to.unixMilli() - moved.unixMilli()) * millisecond
 	}
 	a, b := to.fields(), from.fields()
 	months := direction * ((a.Year()-b.Year())*12 + int(a.Month()-b.Month()))
-	for restAfter(months) < 0 {
+	for min(restAfter(months, floor), restAfter(months, ceiling)) < 0 { // a month counts once it is surely complete
 		months--
 	}
-	rest := reading{micros: restAfter(months), subsec: true}
+	rest := reading{micros: restAfter(months, floor), subsec: true}
 	text := appendYear(append(s.buffer[:0], sign), months/12)
 	text = appendTwo(append(text, '-'), months%12)
 	text = appendTwo(append(text, '-'), int(rest.micros/day))
 	s.resultText(ctx, rest.appendTime(append(text, ' ')))
 }
 
-// evaluate applies modifiers to a time. If it returns false, the function's result is NULL, or the
-// error that it has set.
+// evaluate applies modifiers to a time. If it returns false, the function's result is NULL or an error.
 func (s *Statement) evaluate(ctx sqlite3.Context, args []sqlite3.Value) (reading, bool) {
 	if len(args) == 0 {
 		return s.readClock(), true
@@ -164,21 +113,19 @@ func (s *Statement) evaluate(ctx sqlite3.Context, args []sqlite3.Value) (reading
 		unit = &s.steps[0]
 	}
 	r, ok := s.readTime(args[0], unit)
-	for i := 0; ok && i < len(s.steps); i++ {
-		step := &s.steps[i]
-		if step.kind != floor && step.kind != ceiling && step.kind != subsec {
-			s.checkDay(&r, args[0])
-		}
-		step.apply(s, &r)
-		if max(r.micros, -r.micros) > outOfRange { // further steps could overflow
-			break
-		}
-	}
-	if !ok || !s.checkRange(r, args[0]) {
+	if !ok {
 		return r, false
 	}
-	s.checkDay(&r, args[0])
-	return r, true
+	if settlesDay := len(s.steps) > 0 && (s.steps[0].kind == floor || s.steps[0].kind == ceiling); r.excessDays > 0 && !settlesDay {
+		s.failNoTime(args[0])
+		return r, false
+	}
+	for i := 0; i < len(s.steps) && max(r.micros, -r.micros) <= outOfRange; i++ { // further steps could overflow
+		r.settleDay(s.steps[i].kind)
+		s.steps[i].apply(s, &r)
+	}
+	r.settleDay(floor)
+	return r, s.checkRange(r, args[0])
 }
 
 // readModifiers sets s.steps. It returns false if a modifier is NULL, or after setting an error.
@@ -212,7 +159,7 @@ func (s *Statement) readTime(v sqlite3.Value, unit *modifier) (reading, bool) {
 	}
 	r, ok := s.readText(v.RawText())
 	if ok && unit != nil && unit.kind != eitherUnit {
-		s.warnOf(needlessUnit, v)
+		s.fail("%s is not a number, which 'unixepoch' and 'julianday' need; leave the modifier out, or write 'auto'", shown(v))
 		return r, false
 	}
 	if ok {
@@ -221,7 +168,7 @@ func (s *Statement) readTime(v sqlite3.Value, unit *modifier) (reading, bool) {
 	if typ := v.NumericType(); typ == sqlite3.INTEGER || typ == sqlite3.FLOAT {
 		return s.readNumber(v, unit)
 	}
-	s.warnOf(noTime, v)
+	s.failNoTime(v)
 	return r, false
 }
 
@@ -237,7 +184,7 @@ func (s *Statement) readText(text []byte) (reading, bool) {
 		r.subsec = true
 		return r, true
 	}
-	return withClock(reading{micros: year2000}, text)
+	return withClock(reading{micros: year2000, lacksDate: true}, text)
 }
 
 func (s *Statement) readNumber(v sqlite3.Value, unit *modifier) (reading, bool) {
@@ -245,11 +192,12 @@ func (s *Statement) readNumber(v sqlite3.Value, unit *modifier) (reading, bool) 
 	r := reading{micros: julianEpoch + microsIn(n, day)}
 	if unit == nil {
 		// Such as a year, or a date without quotes. A fraction may be a duration that time() is to show.
-		isUnlikely := r.micros < year0 && n >= 1 && n == math.Trunc(n)
-		if isUnlikely || !r.inRange() {
-			s.warnOf(numberAsTime, v)
+		r.lacksDate = r.micros < year0
+		if isUnlikely := r.lacksDate && n >= 1 && n == math.Trunc(n); isUnlikely || !r.inRange() {
+			s.failNoTime(v)
+			return r, false
 		}
-		return r, r.inRange()
+		return r, true
 	}
 	if guessesSeconds := unit.kind == eitherUnit && !r.inRange(); guessesSeconds || unit.kind == unixSeconds {
 		r.micros = microsIn(n, second)
@@ -267,16 +215,7 @@ func (s *Statement) readClock() reading {
 
 func (s *Statement) checkRange(r reading, from sqlite3.Value) bool {
 	if !r.inRange() {
-		s.warnOf(beyondRange, from)
+		s.fail("a time computed from %s is after the year 9999 or before 4714 BC; check the units: 'unixepoch' takes seconds, not milliseconds", shown(from))
 	}
 	return r.inRange()
-}
-
-// checkDay warns of a day that has counted on into the next month. PostgreSQL would stop at the
-// month's end.
-func (s *Statement) checkDay(r *reading, from sqlite3.Value) {
-	if r.excessDays > 0 {
-		s.warnOf(missingDay, from)
-		r.excessDays = 0
-	}
 }

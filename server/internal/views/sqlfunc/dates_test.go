@@ -5,6 +5,7 @@ package sqlfunc
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -39,8 +40,20 @@ func randomModifier(random *rand.Rand) string {
 	)
 }
 
-// Where SQLite has a result, it stays. Where it has none for values that are not NULL, there is a
-// warning or an error.
+var (
+	monthStep = regexp.MustCompile(`, '([^' ]+ (month|year)s?|[-+]\d{4}-\d\d-\d\d[^']*)'(, 'subsec\w*')*(, 'ceiling')?`)
+	lacksDate = regexp.MustCompile(`^date\('\d\d:`)
+)
+
+func withFloor(step string) string {
+	if strings.HasSuffix(step, "'ceiling'") {
+		return step
+	}
+	return step + ", 'floor'"
+}
+
+// Where SQLite has a result for a valid time, it stays, as with 'floor' after each step. Where it has none
+// for values that are not NULL, there is an error.
 func TestDatesAgreeWithSQLite(t *testing.T) {
 	ours, theirs, random := replaced(t), builtin(t), rand.New(rand.NewPCG(seed, 0))
 	failures := 0
@@ -62,11 +75,14 @@ func TestDatesAgreeWithSQLite(t *testing.T) {
 		if showsMicros := strings.HasPrefix(sql, "unixepoch(") && strings.Contains(sql, "subsec"); showsMicros && strings.Contains(sql, "end of") {
 			continue
 		}
-		got, want := ours.eval(sql), theirs.eval(sql)
-		agrees := got == want
-		if want == "NULL" {
-			isExplained := ours.warnings != "" || strings.Contains(sql, "NULL")
-			agrees = agrees && isExplained || strings.Contains(got, "the date modifier")
+		got, want := ours.eval(sql), theirs.eval(monthStep.ReplaceAllStringFunc(sql, withFloor))
+		agrees := got == want && (want != "NULL" || strings.Contains(sql, "NULL"))
+		switch fails := strings.HasPrefix(got, "sqlite3: "); {
+		case fails:
+			agrees = want == "NULL" || strings.HasPrefix(want, "sqlite3: ") || lacksDate.MatchString(sql)
+		case !agrees && strings.HasPrefix(sql, "timediff("): // its months end where those of a modifier do
+			to, from, _ := strings.Cut(sql[len("timediff("):len(sql)-1], ", ")
+			agrees = ours.eval(fmt.Sprintf("julianday(%s, %s) = julianday(%s), strftime('%%d', %[1]s) > 28", from, got, to)) == "1 1"
 		}
 		if !agrees {
 			t.Errorf("seed %d: %s is %s, and in SQLite %s", seed, sql, got, want)
@@ -105,19 +121,21 @@ func TestMistakesInDates(t *testing.T) {
 	db.refuses(`date(1, '+1 day', 'unixepoch')`, `directly after the number`)
 	db.refuses(`strftime('%d %b %Y', 'now')`, `does not support "%b"`)
 	db.refuses(`strftime('100%', 'now')`, `does not support "%"`)
-	db.warns(`strftime('YYYY-MM', 'now')`, `'YYYY-MM'`, `strftime('%Y-%m-%d', t)`)
-	db.warns(`date('01.03.2026')`, `NULL`, `"01.03.2026" is not a valid time`)
-	db.warns(`date(1772323200)`, `NULL`, `'unixepoch'`)
-	db.warns(`date(2026-03-01)`, `'-4707-06-07'`, `the number 2022`)
-	db.warns(`date(1772323200000, 'unixepoch')`, `NULL`, `not milliseconds`)
-	db.warns(`date('2026-03-01', 'unixepoch')`, `NULL`, `leave the modifier out`)
-	db.warns(`date('2026-02-30')`, `'2026-03-02'`, `a day that the month does not have`)
-	db.warns(`date('2026-01-31', '+1 month', 'start of month')`, `'2026-03-01'`, `'floor'`)
+	db.refuses(`strftime('YYYY-MM', 'now')`, `strftime('%Y-%m-%d', t)`)
+	db.refuses(`date('01.03.2026')`, `"01.03.2026" is not a valid time`)
+	db.refuses(`date(1772323200)`, `'unixepoch'`)
+	db.refuses(`date(2026-03-01)`, `2022 is not a valid time`)
+	db.refuses(`date(1772323200000, 'unixepoch')`, `not milliseconds`)
+	db.refuses(`date('2026-03-01', 'unixepoch')`, `leave the modifier out`)
+	db.refuses(`date('2026-02-30')`, `"2026-02-30" is not a valid time`)
+	db.refuses(`date('10:00')`, `is not a valid time`)
+	db.want(`date('2026-01-31', '+1 month'), date('2026-01-31', '+1 month', 'start of month'), date('2026-03-31', '-1 month', '+1 day'), date('2024-02-29', '+1 year')`,
+		`'2026-02-28' '2026-02-01' '2026-03-01' '2025-02-28'`)
+	db.want(`timediff('2026-03-03', '2026-01-31')`, `'+0000-01-03 00:00:00.000'`)
 	db.want(`date('2026-01-31', '+1 month', 'floor'), date('2026-01-31', '+1 month', 'ceiling'), date('2026-02-31', 'floor')`, `'2026-02-28' '2026-03-03' '2026-02-28'`)
 	db.want(`date(NULL), date('now', NULL), datetime() = datetime('NOW'), length(time('subsec')), time(0.25)`, `NULL NULL 1 12 '18:00:00'`)
-	for _, sql := range []string{`datetime('2026-07-01 10:00', 'localtime')`, `datetime('2026-07-01 10:00', 'utc')`} {
-		db.warns(sql, builtin(t).eval(sql), `the time zone of the node`)
-	}
+	db.refuses(`datetime('2026-07-01 10:00', 'localtime')`, `use a zone such as`)
+	db.refuses(`datetime('2026-07-01 10:00', 'utc')`, `needs to know the zone`)
 }
 
 func FuzzDates(f *testing.F) {

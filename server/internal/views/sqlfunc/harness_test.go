@@ -43,7 +43,10 @@ func replaced(t testing.TB) *database {
 	}
 	// In a node, package sqlrewrite puts these in.
 	err := errors.Join(
-		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) { likeCall(&db.statement, ctx, args) }),
+		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) {
+			likeCall(&db.statement, ctx, args)
+			db.statement.report(ctx)
+		}),
 		db.CreateWindowFunction("avg", 1, 0, func() sqlite3.AggregateFunction { return &average{sum{calculator: calculator{&db.statement, Real}}} }),
 	)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 // SQLite rounds a long number while it reads JSON. The operator -> keeps the digits, so these
 // functions take its result and do the rest of the work.
 const (
-	// JSONValue(x -> path) is x ->> path.
+	// JSONValue(x -> path) is x ->> path. With a place as its second argument, it fails if the values
+	// there would miss each other, as 7 and "7" do.
 	JSONValue = "_firn_json_value"
 
 	// JSONText is [JSONValue] for a value that becomes text. A number keeps the digits that it has in JSON.
@@ -31,7 +32,9 @@ const JSONOrder = "_firn_json"
 const JSONSubtype = 'J'
 
 func jsonValue(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	s.resultJSON(ctx, args[0].RawText())
+	text := args[0].RawText()
+	s.checkMatch(text, args[1:])
+	s.resultJSON(ctx, text)
 }
 
 func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
@@ -58,6 +61,7 @@ func toJSON(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 func jsonExtract(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	text := args[0].RawText()
+	s.checkMatch(text, args[1:])
 	isContainer := len(text) > 0 && (text[0] == '[' || text[0] == '{')
 	s.resultJSON(ctx, text)
 	if isContainer {

@@ -8,8 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
 
 // LikeBytesMax is the size of the longest pattern.
@@ -17,8 +15,6 @@ const LikeBytesMax = 256
 
 // errLongPattern has SQLite's words for GLOB, so that both are explained alike.
 var errLongPattern = errors.New("LIKE or GLOB pattern too complex")
-
-var likeOfBlob = &cause{firn.WarnType, "LIKE never matches a blob; write CAST(value AS text)"}
 
 // The functions that replace LIKE. They ignore the case of all letters.
 const (
@@ -39,8 +35,7 @@ func like(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 func likeCall(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if args[0].Type() == sqlite3.BLOB || args[1].Type() == sqlite3.BLOB {
-		s.warn(likeOfBlob)
-		ctx.ResultBool(false)
+		s.fail("LIKE cannot match a blob; write CAST(value AS text)")
 		return
 	}
 	pattern, text := args[0].RawText(), args[1].RawText()

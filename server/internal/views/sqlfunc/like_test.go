@@ -15,7 +15,7 @@ func TestLikeAgreesWithSQLite(t *testing.T) {
 	ours, theirs, random := replaced(t), builtin(t), rand.New(rand.NewPCG(seed, 0))
 	value := func(characters string) string {
 		if random.IntN(20) == 0 {
-			return pick(random, `NULL`, `1`, `1.5`, `x'61'`, `char(97, 0, 97)`)
+			return pick(random, `NULL`, `1`, `1.5`, `char(97, 0, 97)`)
 		}
 		text := make([]rune, random.IntN(6))
 		for i := range text {
@@ -38,7 +38,7 @@ func TestLike(t *testing.T) {
 	db := replaced(t)
 	db.want(`'Ölmühle' LIKE 'ölMÜ%', 'ΟΔΟΣ' LIKE '%ος', 'x İzmir' LIKE '%iz%', 'x izmir' LIKE '%İZ%', 'GROẞ' LIKE 'groß'`, `1 1 1 1 1`)
 	db.want(`'École' LIKE 'e%', 'groß' LIKE 'GROSS', 'ı' LIKE 'I', char(101, 769) LIKE 'é'`, `0 0 0 0`)
-	db.warns(`x'61' LIKE 'a'`, `0`, `CAST`)
+	db.refuses(`x'61' LIKE 'a'`, `CAST`)
 	db.refuses(`'a' LIKE 'a' ESCAPE 'ab'`, `one character`)
 	db.refuses(`'a' LIKE printf('%.257c', 'a')`, `too complex`)
 }

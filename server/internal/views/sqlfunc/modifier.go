@@ -7,11 +7,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
-
-	"github.com/firndb/firn"
 )
-
-var nodeZone = &cause{firn.WarnStatement, "the modifier '%s' uses the time zone of the node that runs the query; specify a zone, as in datetime(t, 'Europe/Berlin') or utc(text, 'Europe/Berlin')"}
 
 // modifier is an argument after the time in a date function: https://sqlite.org/lang_datefunc.html.
 type modifier struct {
@@ -36,7 +32,6 @@ const (
 	ceiling
 	subsec
 	toZone
-	toNodeZone
 	toUTC
 
 	// These say what a number counts, and come first.
@@ -64,7 +59,6 @@ var namedModifiers = map[string]modifier{
 	"ceiling":        {kind: ceiling},
 	"subsec":         {kind: subsec},
 	"subsecond":      {kind: subsec},
-	"localtime":      {kind: toNodeZone},
 	"utc":            {kind: toUTC},
 	"unixepoch":      {kind: unixSeconds},
 	"julianday":      {kind: julianDays},
@@ -81,8 +75,8 @@ var shiftUnits = map[string]struct {
 }
 
 func parseModifier(text string) (modifier, error) {
-	if text == "UTC" { // also the name of a zone
-		return modifier{kind: toUTC, zone: time.UTC}, nil
+	if text == "UTC" { // the name of a zone, unlike the modifier 'utc'
+		return modifier{kind: toZone, zone: time.UTC}, nil
 	}
 	lower := strings.ToLower(text)
 	for _, parse := range []func(string) (modifier, bool){parseShift, parseWeekday, parseDifference} {
@@ -101,6 +95,8 @@ func parseModifier(text string) (modifier, error) {
 
 func adviceFor(modifier string) string {
 	switch {
+	case modifier == "localtime":
+		return "a zone such as 'Europe/Berlin', so that all nodes give the same answer"
 	case strings.Contains(modifier, "weekday"):
 		return "'weekday 0' for the next Sunday, up to 'weekday 6' for Saturday"
 	case strings.Contains(modifier, "of week"):
@@ -199,22 +195,13 @@ func (m *modifier) apply(s *Statement, r *reading) {
 		r.micros += int64(m.day-r.fields().Weekday()+7) % 7 * day
 	case previousWeekday:
 		r.micros -= int64(r.fields().Weekday()-m.day+7) % 7 * day
-	case floor:
-		r.micros, r.excessDays = r.micros-int64(r.excessDays)*day, 0
-	case ceiling:
-		r.excessDays = 0
 	case subsec:
 		r.subsec = true
 	case toZone:
 		r.moveTo(m.zone)
-	case toNodeZone:
-		s.warn(nodeZone, "localtime")
-		r.moveTo(time.Local)
 	case toUTC:
-		meansZone := m.zone != nil && offsetAt(r.micros, time.Local) == 0 // and the modifier would do the same
-		if r.zone == nil && !meansZone {
-			s.warn(nodeZone, "utc")
-			r.zone = time.Local
+		if r.zone == nil {
+			s.fail("the modifier 'utc' needs to know the zone of %s; write utc(t, 'Europe/Berlin') for a local time, or leave the modifier out", r.appendDatetime(nil))
 		}
 		r.moveTo(time.UTC)
 	}

@@ -30,6 +30,7 @@ type reading struct {
 	zone   *time.Location // where they are; nil: that was not said, and counts as UTC
 
 	excessDays int  // by how many days the date was past the end of its month, as 30 February is
+	lacksDate  bool // only a time of day, or a length of time, was given
 	subsec     bool // milliseconds are to be shown
 }
 
@@ -69,6 +70,18 @@ func (r *reading) setDate(year int, month time.Month, dayOfMonth int) {
 func (r *reading) addMonths(months int) {
 	year, month, dayOfMonth := r.fields().Date()
 	r.setDate(year, month+time.Month(months), dayOfMonth)
+}
+
+// settleDay moves a day that its month lacks back to the month's end, unless the next modifier is
+// 'ceiling', or leaves the choice to a later one.
+func (r *reading) settleDay(next modifierKind) {
+	if next == subsec {
+		return
+	}
+	if next != ceiling {
+		r.micros -= int64(r.excessDays) * day
+	}
+	r.excessDays = 0
 }
 
 // microsIn returns the length of so many units. It rounds to milliseconds as SQLite does, which

@@ -24,8 +24,7 @@ type Statement struct {
 	firstLong *decimal.Fraction // see [Statement.FirstLong]
 
 	warned       []*cause
-	sorted       map[int64]*sortedValues // by their place in the statement
-	seconds      map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
+	places       []seenValues // by their number in the statement
 	modifiers    memo[modifier]
 	zones        memo[*time.Location]
 	fixedOptions memo[[]string]

@@ -7,11 +7,7 @@ import (
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
-
-var constantFormat = &cause{firn.WarnStatement, "the strftime format %s has no %%, so its result is constant; use a format like strftime('%%Y-%%m-%%d', t)"}
 
 func strftime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if len(args) == 0 {
@@ -23,7 +19,7 @@ func strftime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		return
 	}
 	if bytes.IndexByte(format, '%') < 0 {
-		s.warnOf(constantFormat, args[0])
+		s.fail("the strftime format %s has no %%, so its result would be constant; use a format like strftime('%%Y-%%m-%%d', t)", shown(args[0]))
 	}
 	text := s.buffer[:0]
 	for i := 0; i < len(format) && len(text) <= ValueBytesMax; i++ {

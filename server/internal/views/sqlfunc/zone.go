@@ -9,11 +9,7 @@ import (
 	_ "time/tzdata" // for a host without zone files; Go prefers the host's, which are often newer
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
-
-var hasOffset = &cause{firn.WarnType, "the time %s already has an offset, so utc ignores the zone; use local(t, zone) for the local time in that zone, or utc(datetime(t), zone) if t is such a local time"}
 
 var (
 	// zoneName matches Area/Place. That leaves out paths, the node's own zone ("Local", "localtime"),
@@ -120,8 +116,8 @@ func utc(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 	if r.zone == nil {
 		r.zone = zone
-	} else if zone != time.UTC {
-		s.warnOf(hasOffset, args[0])
+	} else if zone != time.UTC && LooksStored(args[0].RawText()) { // in other text, an offset wins over the zone
+		s.fail("the time %s is in UTC already; use local(t, zone) for the local time in a zone, or utc(datetime(t), zone) if t is such a local time", shown(args[0]))
 	}
 	r.moveTo(time.UTC)
 	if s.checkRange(r, args[0]) {

@@ -10,8 +10,9 @@ func TestZones(t *testing.T) {
 	db.want(`local(t, z), utc(local(t, z), z) = t, date(t, z), strftime('%Y-%m', t, z), date(t, 'UTC')`+from, `'2024-07-01 00:30:00.000250' 1 '2024-07-01' '2024-07' '2024-06-30'`)
 	db.want(`datetime(t, z, 'start of year', 'utc'), time(t, z, 'america/new_york'), time(t, 'America/Port-au-Prince')`+from, `'2023-12-31 23:00:00' '18:30:00' '18:30:00'`)
 	db.want(`local('2024-01-01', 'Asia/Kathmandu'), local(NULL, z), utc(t, NULL)`+from, `'2024-01-01 05:45:00' NULL NULL`)
-	db.warns(`utc(t, z) = t`+from, `1`, `already has an offset`)
-	db.warns(`local('9999-12-31T23:59:59Z', z)`+from, `NULL`, `after the year 9999`)
+	db.refuses(`utc(t, z)`+from, `is in UTC already`)
+	db.want(`utc('2024-07-01 00:30:00.00025+02:00', 'Asia/Tokyo') = t`+from, `1`)
+	db.refuses(`local('9999-12-31T23:59:59Z', z)`+from, `after the year 9999`)
 	for _, zone := range []string{"", "Local", "localtime", "Berlin", "Europe/Berlim", "CET", "+02:00", "/Europe/Berlin", "Europe/../UTC", "Europe//Berlin", "America/Argentina"} {
 		db.refuses(`local(NULL, '`+zone+`')`, `unknown time zone "`+zone+`"`)
 	}

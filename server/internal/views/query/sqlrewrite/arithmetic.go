@@ -5,7 +5,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -13,14 +12,12 @@ var exactOperators = map[ast.Operator]string{
 	ast.OpAdd: sqlfunc.Add, ast.OpSub: sqlfunc.Sub, ast.OpMul: sqlfunc.Mul, ast.OpDiv: sqlfunc.Div, ast.OpMod: sqlfunc.Mod,
 }
 
-const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, or unixepoch(a) - unixepoch(b) for the seconds between two"
+const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, unixepoch(a) - unixepoch(b) for the seconds between two, or strftime('%Y', t) for the year"
 
 // arithmetic makes an operation exact.
 func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	if x.kind == timeKind || y.kind == timeKind {
-		r.timeInArithmetic(e, x, y)
-		r.plain(e.X, x)
-		r.plain(e.Y, y)
+		r.timeInArithmetic(e, x)
 		return value{kind: numberKind}
 	}
 	result := either(x.asNumber(), y.asNumber())
@@ -85,23 +82,17 @@ func needsNoWarning(op ast.Operator, y value) bool {
 	return (op == ast.OpDiv || op == ast.OpMod) && y.constant && !y.is(isEmpty)
 }
 
-// timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
-// way to get a year or an age, but now() - 3600 cannot be right.
-func (r *rewriter) timeInArithmetic(e *ast.BinaryExpr, x, y value) {
-	time, other, node := x, y, e.X
+// timeInArithmetic refuses an operation in which SQLite would take a time for its year.
+func (r *rewriter) timeInArithmetic(e *ast.BinaryExpr, x value) {
+	time := e.X
 	if x.kind != timeKind {
-		time, other, node = y, x, e.Y
+		time = e.Y
 	}
-	isAge := e.Op == ast.OpSub && y.kind == timeKind && (x.kind != timeKind || x.layout == dateLayout)
-	if isAge || time.loose || other.is(isEmpty) {
-		r.warnYear(node)
-		return
-	}
-	r.refuse(e, timeArithmeticAdvice, "%s computes with the time %s, which is not a number", r.show(e), r.show(node))
+	r.refuse(e, timeArithmeticAdvice, "%s computes with the time %s, which is not a number", r.show(e), r.show(time))
 }
 
-func (r *rewriter) warnYear(time ast.Node) {
-	r.warn(firn.WarnType, "the time %s is used as a number, so only its year counts; %s", r.show(time), timeArithmeticAdvice)
+func (r *rewriter) timeAsNumber(time ast.Node) {
+	r.refuse(time, timeArithmeticAdvice, "the time %s is used as a number", r.show(time))
 }
 
 // asNumber returns the value as arithmetic sees it.
@@ -157,7 +148,7 @@ func (v value) mayBeText() bool {
 func (r *rewriter) wantNumberBy(function string, o operand) value {
 	switch {
 	case o.kind == timeKind:
-		r.warnYear(o.node)
+		r.timeAsNumber(o.node)
 	case o.is(isDigits) && !o.is(isLong):
 	case o.mayBeText():
 		r.wrap(o.node, call(function))

@@ -69,8 +69,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 
 func (r *rewriter) castToDecimal(e *ast.CastExpr, typ string, x operand) value {
 	if x.kind == timeKind {
-		r.warnYear(x.node)
-		r.wrap(e.X, wrapper{"CAST(", " AS INTEGER)"})
+		r.timeAsNumber(x.node)
 	}
 	v := value{kind: decimalKind, form: longForm, quotient: x.quotient, cast: true, sized: x.sized, places: x.places, short: x.isShort(), summed: x.summed, affinity: true}
 	w := call(sqlfunc.ToDecimal)

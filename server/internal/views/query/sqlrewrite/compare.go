@@ -1,11 +1,11 @@
 package sqlrewrite
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -36,18 +36,14 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	}
 	r.checkItemsIn(x, y)
 	r.checkItemsIn(y, x)
-	if p == forEquality && r.moves.isCall(x) && r.moves.isCall(y) {
-		r.sameSecond(e, x, y)
-		return
-	}
 	if needValues(p, x, y) {
 		r.checkDifference(p, x.node, x.value, y.value)
 		r.checkDifference(p, y.node, y.value, x.value)
-		function := sqlfunc.Compare
-		if p == forEquality {
-			function = sqlfunc.Differ
+		w := call(sqlfunc.Differ)
+		if p == forOrder {
+			w = r.watch(sqlfunc.Compare)
 		}
-		r.operatorToCall(e, wrapper{"(" + function + "(", ") " + e.Op.String() + " 0)"})
+		r.operatorToCall(e, wrapper{"(", " " + e.Op.String() + " 0)"}.around(w))
 		return
 	}
 	left.operands[0].rounds, right.operands[0].rounds = roundsUp, roundsDown // x <= y
@@ -55,11 +51,11 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		left.operands[0].rounds, right.operands[0].rounds = roundsDown, roundsUp
 	}
 	r.compareRows(p, left, right)
-	if left.operands[0].needsCall { // the conversions have warned already
+	if left.operands[0].needsCall { // the conversions fail on other values
 		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
 	}
 	r.addKeyCondition(e, x, y)
-	if anyDiffersInLayout([]*operand{&x, &y}) {
+	if anyDiffersInLayout(p, []*operand{&x, &y}) {
 		r.addDayRange(e, x, e.Op, y)
 	}
 }
@@ -78,7 +74,7 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	}
 	rows[1].operands[0].rounds, rows[2].operands[0].rounds = roundsUp, roundsDown
 	r.compareRows(forOrder, rows...)
-	if !e.Not && anyDiffersInLayout([]*operand{&x, &low, &high}) {
+	if !e.Not && anyDiffersInLayout(forOrder, []*operand{&x, &low, &high}) {
 		r.addDayRange(e, x, ast.OpGe, low)
 		r.addDayRange(e, x, ast.OpLe, high)
 	}
@@ -88,7 +84,7 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 func (r *rewriter) betweenToCall(e *ast.BetweenExpr) {
 	r.replace(ast.Span{Start: e.X.End(), Stop: e.Lo.Pos()}, ",")
 	r.replace(ast.Span{Start: e.Lo.End(), Stop: e.Hi.Pos()}, ",")
-	r.wrap(e, call(sqlfunc.Between))
+	r.wrap(e, r.watch(sqlfunc.Between))
 	if e.Not {
 		r.wrap(e, wrapper{"(NOT ", ")"})
 	}
@@ -120,8 +116,8 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.checkTime(p, o, first)
 	}
 	withFraction := r.moves.compare(p, operands)
-	if anyDiffersInLayout(operands) {
-		r.compareTimes(operands, withFraction)
+	if anyDiffersInLayout(p, operands) {
+		r.compareTimes(p, operands, withFraction)
 		return
 	}
 	convertTimeParts(p, operands)
@@ -144,20 +140,31 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		case first.kind == textKind:
 			r.withText(p, o, first)
 		case p == forEquality:
-			r.checkMatch(first.value, o.value)
+			r.checkJoin(first.value, o.value)
 		case first.kind == jsonKind && o.kind == jsonKind && !o.constant:
-			r.warn(firn.WarnType, "%s and %s are JSON, and are compared by their text; use ->> to get their values", r.show(first.node), r.show(o.node))
+			o.add(byJSON)
 		}
 	}
 }
 
-// checkMatch watches two values of JSON that are joined, of which 7 would miss "7". It does so where
-// they are read, since a conversion at the join would cost its index.
-func (r *rewriter) checkMatch(a, b value) {
-	if a.extracted != nil && b.extracted != nil && a.extracted != b.extracted {
-		check := r.watch(sqlfunc.CheckMatch, a.extracted)
-		r.wrap(a.extracted, check)
-		r.wrap(b.extracted, check)
+// checkMatch watches values of JSON that are told apart or joined, of which 7 would miss "7". It does so
+// where they are read, since a conversion at a join would cost its index.
+func (r *rewriter) checkMatch(values ...value) {
+	place := 0
+	for _, v := range values {
+		place = cmp.Or(place, r.matched[v.extracted])
+	}
+	for _, v := range values {
+		if v.extracted != nil {
+			place = cmp.Or(place, r.newPlace())
+			r.matched[v.extracted] = place
+		}
+	}
+}
+
+func (r *rewriter) checkJoin(a, b value) {
+	if a.extracted != nil && b.extracted != nil {
+		r.checkMatch(a, b)
 	}
 }
 
@@ -169,7 +176,7 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 	isText, isBoolean := o.kind == textKind, number.kind == booleanKind
 	switch {
 	case o.kind == jsonKind:
-		r.warnList(o, number)
+		r.refuseList(o, number)
 	case !isText && o.kind != dynamicKind:
 	case o.constant:
 		r.constantWithNumber(o, number)
@@ -199,27 +206,25 @@ func (r *rewriter) constantWithNumber(text, number *operand) {
 	case text.is(isNumeral):
 		text.convert(call(sqlfunc.ToNumber), numberKind)
 	case number.kind == booleanKind && text.is(isTruth):
-		text.convert(call(sqlfunc.ToBoolean), booleanKind)
+		text.convert(call(sqlfunc.TryBoolean), booleanKind)
 	case number.loose:
 	case number.kind == booleanKind:
-		r.warn(firn.WarnType, "the boolean %s is compared with the text %s; write true or false", r.show(number.node), r.show(text.node))
+		r.refuse(text.node, "write true or false", "the boolean %s is compared with the text %s", r.show(number.node), r.show(text.node))
 	default:
-		r.warn(firn.WarnType, "the number %s is compared with the text %s, which counts as greater than any number; write numbers like 1234.50", r.show(number.node), r.show(text.node))
+		r.refuse(text.node, "write numbers like 1234.50, or cast the number to text", "the number %s is compared with the text %s", r.show(number.node), r.show(text.node))
 	}
 }
 
-// columnWithNumber leaves a column of text as it is. It may hold codes, and a query that pages by
+// columnWithNumber does not convert a column of text. It may hold codes, and a query that pages by
 // it needs its index and the order of ORDER BY.
 func (r *rewriter) columnWithNumber(p purpose, column, number *operand) {
 	r.wantText(number.value)
 	findsKey := column.isKey() && p == forEquality && (number.kind == integerKind || number.is(isWhole))
 	pagesByKey := column.isKey() && number.parameter != nil
-	if findsKey || pagesByKey || column.loose {
-		return
+	if !findsKey && !pagesByKey && !column.loose {
+		r.refuse(number.node, "write CAST("+r.show(column.node)+" AS decimal), declare it with another type, or compare it with text in quotes",
+			"the text %s is compared with the number %s", r.show(column.node), r.show(number.node))
 	}
-	column.loose = true // one warning is enough for a list
-	r.warn(firn.WarnType, "%s is text, so it is compared with %s as text, where '9.50' is greater than '100' and differs from '9.5'; declare it with another type or write CAST(%[1]s AS decimal), or else compare it with text",
-		r.show(column.node), r.show(number.node))
 }
 
 // withText converts what is compared with text.
@@ -227,20 +232,20 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 	switch {
 	case o.kind == jsonKind && o.constant:
 		if !text.isKey() { // a key may be a list
-			r.warnList(o, text)
+			r.refuseList(o, text)
 		}
 	case o.kind == jsonKind && text.constant && !text.is(isJSON|isNumeral|isTruth|isEmpty):
-		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
+		r.refuse(text.node, "use ->> to get text, as in x ->> '$'", "%s is JSON, whose strings have quotes, and is compared with the text %s", r.show(o.node), r.show(text.node))
 	case p == forOrder && o.kind == jsonKind && text.constant && text.is(isNumeral):
 		text.convert(byJSON, textKind)
 	case p == forOrder && o.kind == dynamicKind && text.spellsScalar(): // in a row value, which may page by codes
-		check := r.watch(sqlfunc.CheckOrder, o.node)
+		check := r.watch(sqlfunc.CheckOrder)
 		o.convert(check, dynamicKind)
 		text.convert(check, textKind)
 	case p == forOrder:
-		if !o.collated && !text.collated {
-			r.noteOrder(o.value, text.timeText())
-			r.noteOrder(text.value, o.timeText())
+		if text.constant && o.kind == dynamicKind && r.wantDigits(o.node, allDigits) { // or any number would be less
+			o.form = nativeForm
+			o.convertToText()
 		}
 	case o.kind != dynamicKind:
 	case text.constant:
@@ -254,8 +259,8 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 	}
 }
 
-func (r *rewriter) warnList(list, other *operand) {
-	r.warn(firn.WarnType, "%s is compared with the whole list %s; %s", r.show(other.node), r.show(list.node), listAdvice)
+func (r *rewriter) refuseList(list, other *operand) {
+	r.refuse(list.node, listAdvice, "%s is compared with the whole list %s", r.show(other.node), r.show(list.node))
 }
 
 // compareArguments prepares nullif, min and max. They return an operand, so times keep their text.
@@ -279,17 +284,17 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 	r.moves.compare(p, operands)
 	r.convertOperands(args)
 	switch {
-	case anyDiffersInLayout(operands):
+	case anyDiffersInLayout(p, operands):
 		r.wrap(args[0].node, byInstant)
 	case p == forOrder:
+		check := r.watch(sqlfunc.CheckOrder)
 		for _, o := range args {
 			if o.kind == dynamicKind {
-				r.wrap(o.node, r.watch(sqlfunc.CheckOrder, args[0].node))
+				r.wrap(o.node, check)
 			}
 			if o.needsJSONOrder() {
 				r.wrap(o.node, byJSON)
 			}
-			r.noteOrder(o.value, timeText{})
 		}
 	}
 }

@@ -33,8 +33,6 @@ const (
 	isPlainPattern                     // for which SQLite's LIKE is right
 	isList                             // '[1, 2]'
 	isSubsec                           // the modifier that adds a fraction to seconds
-	hasSpace                           // a time with a space for its T
-	hasOffset                          // a time that is not in UTC
 	isWhole                            // a decimal that is bound as an integer
 	isLong                             // as a number, neither an integer nor a real holds it
 	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
@@ -80,11 +78,6 @@ func textConstant(text string) value {
 		isJSON.when(strings.ContainsAny(text[:1], `"[{`) || text == "null") |
 		isList.when(text[0] == '[' && json.Valid([]byte(text)))
 	v.layout, v.clock = layoutOf(text)
-	if v.layout == anyLayout {
-		clock := text[len(time.DateOnly):]
-		offset := strings.IndexAny(clock, "+-")
-		v.content |= hasSpace.when(clock[0] == ' ') | hasOffset.when(offset >= 0 && strings.Trim(clock[offset+1:], "0:") != "")
-	}
 	return v
 }
 
@@ -256,7 +249,7 @@ func (r *rewriter) textArguments() map[int]bool {
 	var innermost findings
 	for _, p := range r.parameters {
 		if numbers[p.Number] && !asText[p] {
-			innermost.wrap(p, call(sqlfunc.ToBoolean)) // which also reads numbers
+			innermost.wrap(p, call(sqlfunc.TryBoolean)) // which also reads numbers
 		}
 	}
 	r.edits = append(innermost.edits, r.edits...)

@@ -11,29 +11,30 @@ import (
 
 // A column of text that is compared with a time is converted, which hides its index. But each way
 // to write a time begins with a date that is at most a day from that in UTC. So the comparison
-// implies a range of texts, which is added for the index:
+// implies a range of texts, which is added for the index. A text such as '31.01.2026' must not be
+// skipped that way, and sorts at an end of the index:
 //
-//	day < now()    (_firn_time(day) < now() AND day < _firn_text_after(now()))
+//	day < now()    (_firn_time(day) < now() AND day < _firn_text_after(now(), (SELECT max(day) FROM t)))
 
 // addDayRange extends the condition e, which implies "x op y". Both are not yet converted.
 func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand) {
 	if op == ast.OpEq || op == ast.OpLt || op == ast.OpLe {
-		r.addDayBound(e, x, "< "+sqlfunc.TextAfter, y)
-		r.addDayBound(e, y, ">= "+sqlfunc.TextBefore, x)
+		r.addDayBound(e, x, "< "+sqlfunc.TextAfter, "max", y)
+		r.addDayBound(e, y, ">= "+sqlfunc.TextBefore, "min", x)
 	}
 	if op == ast.OpEq || op == ast.OpGt || op == ast.OpGe {
 		r.addDayRange(e, y, ast.OpLe, x)
 	}
 }
 
-func (r *rewriter) addDayBound(e ast.Expr, column operand, bound string, time operand) {
-	if !column.indexed || column.kind != textKind {
+func (r *rewriter) addDayBound(e ast.Expr, column operand, bound, extreme string, time operand) {
+	if !column.indexed || column.kind != textKind || column.origin == nil {
 		return
 	}
 	name, hasName := r.repeated(column.node.(ast.Expr))
 	if text, ok := r.repeatedTime(time.node.(ast.Expr)); ok && hasName {
-		r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s(%s))", name, bound, text)})
-		r.noteOrder(column.value, timeText{converted: true}) // the rows outside the range give no warning
+		end := fmt.Sprintf("SELECT %s(%s) FROM %s", extreme, quoted(column.origin.Column), quoted(column.origin.Table))
+		r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s(%s, (%s)))", name, bound, text, end)})
 	}
 }
 

@@ -111,7 +111,11 @@ func (r *rewriter) readJSON() {
 			}
 			r.replace(spanOf(n.Name), `"->"`)
 		}
-		r.wrap(n, call(function))
+		w := call(function)
+		if place := r.matched[n]; place > 0 && wanted == exactNumber {
+			w.after = fmt.Sprintf(", %d)", place)
+		}
+		r.wrap(n, w)
 	}
 	r.edits = append(append(r.edits, outer...), outermost.edits...)
 }

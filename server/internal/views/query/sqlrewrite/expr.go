@@ -1,6 +1,9 @@
 package sqlrewrite
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
@@ -200,21 +203,28 @@ func isValueLiteral(e ast.Expr) bool {
 	return false
 }
 
-// or drops the warnings of a filter that is switched off, as in ?1 = 'all' OR n = ?1.
+// or accepts any argument in a filter that is switched off, as in n = ?1 OR ?1 = 'all'. If the switch
+// comes first, SQLite does so by itself.
 func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 	r.alternatives++
 	defer func() { r.alternatives-- }()
-	before, result := len(r.warnings), truthValue
-	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
+	result := truthValue
+	for i, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
 		r.wantTruth(o.node, o.value)
-		if o.is(isAlwaysTrue) || r.matchesArgument(o.node) {
-			result.content = isAlwaysTrue
+		if !o.is(isAlwaysTrue) && !r.matchesArgument(o.node) {
+			continue
+		}
+		if result.content = isAlwaysTrue; i > 0 && (r.readsArgument || r.hasCall(e.X)) { // else it cannot fail, and is cached
+			r.wrap(e, wrapper{"(1 OR ", ")"})
+			r.readsArgument = true
 		}
 	}
-	if result.is(isAlwaysTrue) && len(r.warnings) > before {
-		r.warnings, r.readsArgument = r.warnings[:before], true
-	}
 	return result
+}
+
+func (r *rewriter) hasCall(e ast.Expr) bool {
+	r.spend(e.End() - e.Pos())
+	return strings.Contains(r.query.SQL[e.Pos():e.End()], "(")
 }
 
 // matchesArgument reports whether a condition equates a parameter with the value that it has.
@@ -229,11 +239,16 @@ func (r *rewriter) matchesArgument(condition ast.Node) bool {
 		}
 		return r.arguments[p.Number].isNumber() && ArgumentText(r.argument(p)) == r.query.SQL[y.Pos():y.End()]
 	}
+	if e, ok := condition.(*ast.InExpr); ok {
+		return !e.Not && slices.ContainsFunc(e.List, func(item ast.Expr) bool { return matches(e.X, item) })
+	}
 	e, ok := condition.(*ast.BinaryExpr)
 	return ok && e.Op == ast.OpEq && (matches(e.X, e.Y) || matches(e.Y, e.X))
 }
 
 func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {
+	r.alternatives++
+	defer func() { r.alternatives-- }()
 	var compared []row
 	if e.Operand != nil {
 		compared = append(compared, r.row(e.Operand, s))

@@ -9,17 +9,17 @@ import (
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // findings is what the walk of a part of the statement has produced.
 type findings struct {
-	edits         []edit
-	warnings      []firn.SQLWarning
-	refusal       *Refusal // the first
-	orderedAsText []TextOrder
-	unnamed       []unnamedColumn
-	jsonReads     []ast.Node // see digits.go
-	stars         []*star
+	edits     []edit
+	warnings  []firn.SQLWarning
+	refusal   *Refusal // the first
+	unnamed   []unnamedColumn
+	jsonReads []ast.Node // see digits.go
+	stars     []*star
 
 	parameters     []*ast.BindParam
 	textParameters []*ast.BindParam // those whose number or boolean is meant as text
@@ -32,7 +32,6 @@ func (f *findings) add(other *findings) {
 	f.unnamed = append(f.unnamed, other.unnamed...)
 	f.jsonReads = append(f.jsonReads, other.jsonReads...)
 	f.stars = append(f.stars, other.stars...)
-	f.orderedAsText = append(f.orderedAsText, other.orderedAsText...)
 	f.parameters = append(f.parameters, other.parameters...)
 	f.textParameters = append(f.textParameters, other.textParameters...)
 }
@@ -41,14 +40,21 @@ func (f *findings) warn(kind firn.SQLWarningKind, format string, args ...any) {
 	f.warnings = append(f.warnings, firn.SQLWarning{Kind: kind, Message: fmt.Sprintf(format, args...)})
 }
 
-// refuse only warns of an argument inside an OR, since it may be meant for the other side.
+// refuse refuses the statement. An argument inside an OR or a CASE may be meant for another branch, so
+// it fails only when a row reaches it.
 func (r *rewriter) refuse(at ast.Node, advice, format string, args ...any) {
 	refusal := &Refusal{Offset: at.Pos(), Fault: fmt.Sprintf(format, args...), Advice: advice}
-	if _, isArgument := at.(*ast.BindParam); isArgument && r.alternatives > 0 {
-		r.warn(firn.WarnType, "%v", refusal)
+	if _, isArgument := at.(*ast.BindParam); !isArgument || r.alternatives == 0 {
+		r.refusal = cmp.Or(r.refusal, refusal)
 		return
 	}
-	r.refusal = cmp.Or(r.refusal, refusal)
+	r.wrap(at, failure(refusal.Error()))
+	r.readsArgument = true
+}
+
+// failure makes an expression fail when it is evaluated.
+func failure(message string) wrapper {
+	return wrapper{sqlfunc.Refuse + "(", ", '" + strings.ReplaceAll(message, "'", "''") + "')"}
 }
 
 // show returns a part of the statement for a message, and a parameter with its argument.

@@ -45,11 +45,11 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 			}
 		}
 		if ref.On != nil {
-			s.conditions = append(s.conditions, ref.On)
+			s.conditions, s.joins = append(s.conditions, ref.On), append(s.joins, ref)
 		}
 		for _, name := range joinColumns(ref, right) {
 			if a, b := r.findColumn(left, "", name), r.findColumn(right, "", name); a != nil && b != nil {
-				r.checkMatch(a.value, b.value)
+				r.checkJoin(a.value, b.value)
 				r.joinUsing(a, b, ref.Join.Type)
 				s.using = append(s.using, [2]*field{a, b})
 			}
@@ -150,15 +150,14 @@ func joinColumns(ref *ast.TableRef, right []*source) (names []string) {
 func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	right.merged = true
 	r.moves.compare(forEquality, []*operand{{value: left.value}, {value: right.value}})
-	needsInstant := !left.instant && differInLayout(left.value, right.value)
+	needsInstant := !left.instant && differInLayout(forEquality, left.value, right.value)
 	switch {
 	case needsInstant && !left.source.ref.HasArgs:
 		r.convertSource(left, byInstant)
 		left.instant = true
-	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
-		r.warn(firn.WarnType, "the column %.64s has a different type on each side of the join, so equal values may not match; join with ON", left.name)
-	case mayRound(left.value, right.value) || mayRound(right.value, left.value):
-		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
+	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value),
+		mayRound(left.value, right.value) || mayRound(right.value, left.value):
+		r.refuse(right.source.ref, "join with ON", "the column %.64s has a different type on each side of the join", left.name)
 	}
 	areKeys := left.form == keyForm && right.form == keyForm
 	if areKeys {
@@ -185,7 +184,7 @@ func (r *rewriter) joinByValue(c, other *field) {
 	case c.form == itemForm:
 		r.wanted[c.source.ref], c.form = someDigits, nativeForm
 	case c.kept || c.eitherSide:
-		panic(errTooComplex)
+		r.refuse(c.source.ref, "join with ON", "USING cannot compare the numbers of the column %.64s exactly in this join", c.name)
 	default:
 		r.convertSource(c, w)
 		c.form = longForm

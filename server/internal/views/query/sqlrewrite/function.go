@@ -51,17 +51,22 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if fold(f.Name.Name) == "floor" && len(f.Args) == 1 {
 		r.floored[unparenthesized(f.Args[0])] = true
 	}
+	branches := asInteger(fold(f.Name.Name) == "iif" || fold(f.Name.Name) == "if")
+	r.alternatives += branches
 	args := r.exprs(f.Args, s)
+	r.alternatives -= branches
 	r.noteExtraction(f)
 	r.condition(f.Filter, s)
 	for _, term := range f.OrderBy {
 		v := r.expr(term.Expr, s)
+		r.wantColumn("ORDER BY", term.Expr, false)
 		r.ordered(term.Expr, term.Expr, v)
 		r.sortKey(term.Expr, v)
 	}
 	if f.Over != nil {
 		s.windows = append(s.windows, f.Over)
 		r.window(f.Over, nil, s)
+		r.wantColumns(f.Over, fold(f.Name.Name) == "row_number")
 	}
 	if isAggregate(f) {
 		s.aggregates = append(s.aggregates, f)

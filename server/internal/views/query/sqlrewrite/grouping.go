@@ -1,11 +1,10 @@
 package sqlrewrite
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/sqlc-dev/meyer/ast"
-
-	"github.com/firndb/firn"
 )
 
 // grouping has what is the same in all rows of a group. For any other column beside an aggregate,
@@ -15,27 +14,34 @@ type grouping struct {
 	scope       *scope
 	columns     map[*field]bool
 	expressions map[string]bool // by their spelling
+	join        *ast.TableRef   // whose ON is being followed; nil: a WHERE
 }
 
-// checkGrouping warns of a column that may differ within a group, in the result or in others.
-func (r *rewriter) checkGrouping(p *part, groups []field, others []ast.Expr) {
+// checkGrouping refuses a column that may differ within a group, in the result or in others.
+func (r *rewriter) checkGrouping(p *part, groups []field, others []ast.Expr, u use) {
 	if r.picksRow(p.scope.aggregates) {
 		return
 	}
 	g := r.groupingBy(groups, p.scope)
 	var varying *field
 	for _, c := range p.columns {
+		if u == asExistence {
+			break
+		}
 		if c.expr != nil {
 			others = append(others, c.expr)
 		} else if varying == nil && !g.columns[c.copies] {
 			varying = c.copies
 		}
 	}
-	for i := 0; varying == nil && i < len(others); i++ {
-		varying = g.varyingIn(others[i])
+	for _, e := range others {
+		varying = cmp.Or(varying, g.varyingIn(e))
+	}
+	for _, w := range p.query.Windows {
+		varying = cmp.Or(varying, g.varyingIn(w))
 	}
 	if varying != nil {
-		r.warn(firn.WarnStatement, "the column %.64s is neither in GROUP BY nor in an aggregate, so its value comes from an arbitrary row; group by it, or put it into an aggregate such as min", varying.name)
+		r.refuse(p.query, "group by it, or put it into an aggregate such as min", "the column %.64s is neither in GROUP BY nor in an aggregate", varying.name)
 	}
 }
 
@@ -53,7 +59,7 @@ func (r *rewriter) picksRow(aggregates []*ast.FuncCall) bool {
 
 // groupingBy follows keys and equalities from the terms of a GROUP BY.
 func (r *rewriter) groupingBy(groups []field, s *scope) *grouping {
-	g := &grouping{r, s, map[*field]bool{}, map[string]bool{}}
+	g := &grouping{r, s, map[*field]bool{}, map[string]bool{}, nil}
 	for _, term := range groups {
 		if term.copies != nil {
 			g.columns[term.copies] = true
@@ -63,7 +69,11 @@ func (r *rewriter) groupingBy(groups []field, s *scope) *grouping {
 	}
 	for known := -1; known < len(g.columns)+len(g.expressions); {
 		known = len(g.columns) + len(g.expressions)
-		for _, condition := range s.conditions {
+		for i, condition := range s.conditions {
+			g.join = nil
+			if i < len(s.joins) {
+				g.join = s.joins[i]
+			}
 			g.followCondition(condition)
 		}
 		for _, pair := range s.using {
@@ -98,7 +108,7 @@ func (g *grouping) followCondition(condition ast.Expr) {
 	case ok && e.Op == ast.OpAnd:
 		g.followCondition(e.X)
 		g.followCondition(e.Y)
-	case ok && e.Op == ast.OpEq:
+	case ok && e.Op == ast.OpEq && !hasCollation(e.X) && !hasCollation(e.Y):
 		g.followEquality(e.X, e.Y)
 		g.followEquality(e.Y, e.X)
 	}
@@ -106,12 +116,23 @@ func (g *grouping) followCondition(condition ast.Expr) {
 
 func (g *grouping) followEquality(from, to ast.Expr) {
 	switch f := g.resolved[bare(to)]; {
-	case g.varyingIn(from) != nil || g.varyingIn(to) == nil:
+	case g.varyingIn(from) != nil || g.varyingIn(to) == nil || g.keepsUnmatched(g.varyingIn(to).source):
 	case f != nil:
 		g.columns[f] = true
 	default:
 		g.expressions[g.spelling(to)] = true
 	}
+}
+
+// keepsUnmatched reports whether an outer join keeps rows of a table for which its ON is false.
+func (g *grouping) keepsUnmatched(src *source) bool {
+	if g.join == nil || g.join.Join == nil {
+		return false
+	}
+	if src.ref.Pos() < g.join.Pos() {
+		return g.join.Join.Type&ast.JoinLeft != 0
+	}
+	return g.join.Join.Type&ast.JoinRight != 0
 }
 
 // varyingIn returns a column that makes an expression differ within a group, or nil.
@@ -127,7 +148,7 @@ func (g *grouping) varyingIn(n ast.Node) *field {
 	case f.source.scope == g.scope && !g.columns[f]:
 		return f
 	}
-	if f, ok := n.(*ast.FuncCall); ok && isAggregate(f) {
+	if f, ok := n.(*ast.FuncCall); ok && isAggregate(f) && !g.readsOtherTable(f) {
 		return nil
 	}
 	for _, child := range n.Children() {
@@ -139,6 +160,19 @@ func (g *grouping) varyingIn(n ast.Node) *field {
 		}
 	}
 	return nil
+}
+
+// readsOtherTable reports whether an aggregate belongs to a subquery, because it has a column of that.
+func (g *grouping) readsOtherTable(call *ast.FuncCall) (reads bool) {
+	if !slices.Contains(g.scope.aggregates, call) {
+		ast.Walk(call, func(n ast.Node) bool {
+			g.spend(1)
+			f := g.resolved[n]
+			reads = reads || f != nil && f.source != nil && f.source.scope != g.scope
+			return !reads
+		})
+	}
+	return reads
 }
 
 // keysOf returns the sets of result columns that evidently identify a row.
@@ -158,8 +192,8 @@ func (r *rewriter) keysOf(p *part, groups []field) (keys [][]int) {
 		}
 	}
 	sources := p.scope.sources
-	switch limit := p.query.Limit; {
-	case len(sources) == 0 || limit != nil && r.spelling(limit.Count) == "1 ":
+	switch {
+	case len(sources) == 0 || r.limitsToOne(p.query) || r.groupingBy(nil, p.scope).hasOneJoinedRow():
 		add(nil)
 	case p.isGrouped():
 		add(groups)
@@ -175,6 +209,10 @@ func (r *rewriter) keysOf(p *part, groups []field) (keys [][]int) {
 		}
 	}
 	return keys
+}
+
+func (r *rewriter) limitsToOne(q *ast.SelectQuery) bool {
+	return q != nil && q.Limit != nil && r.spelling(q.Limit.Count) == "1 "
 }
 
 func (g *grouping) hasOneJoinedRow() bool {

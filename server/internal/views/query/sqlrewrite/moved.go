@@ -26,7 +26,6 @@ type moves struct {
 	ordered   []moveSet       // each is compared with the others, so all keep their fractions or none
 	compared  moveSet         // with a time that may have a fraction
 	inSeconds moveSet         // used in a way that a fraction would change
-	equated   moveSet         // matched with each other in whole seconds
 	stored    moveSet         // compared directly, so they give the stored layout
 }
 
@@ -59,8 +58,6 @@ func (m *moves) bit(n ast.Node) moveSet {
 	return 0
 }
 
-func (m *moves) isCall(o operand) bool { return m.bit(o.node) != 0 && !o.collated }
-
 // compare notes a comparison, and returns the calls that keep their fraction for it.
 func (m *moves) compare(p purpose, operands []*operand) moveSet {
 	var moved, others moveSet
@@ -76,9 +73,6 @@ func (m *moves) compare(p purpose, operands []*operand) moveSet {
 	if ordersCalls {
 		m.ordered = append(m.ordered, moved)
 	}
-	if p == forEquality && operands[0].moved != 0 && others != 0 {
-		m.equated |= moved
-	}
 	if p == forEquality || hasConstant {
 		m.inSeconds |= moved & m.plain
 		moved &^= m.plain
@@ -91,16 +85,6 @@ func (m *moves) compare(p purpose, operands []*operand) moveSet {
 		m.inSeconds |= moved
 	}
 	return 0
-}
-
-// sameSecond rewrites = or <> of two calls. Whole seconds may be meant there, as in a join.
-func (r *rewriter) sameSecond(e *ast.BinaryExpr, x, y operand) {
-	for _, o := range []operand{x, y} {
-		r.moves.stored |= r.moves.bit(o.node)
-		r.moves.inSeconds |= o.moved
-		r.replace(spanOf(o.node.(*ast.FuncCall).Name), sqlfunc.ExactDatetime)
-	}
-	r.operatorToCall(e, wrapper{"(" + sqlfunc.SameSecond + "(", ") " + e.Op.String() + " 1)"})
 }
 
 func (v value) mayHaveFraction() bool {
@@ -124,11 +108,8 @@ func (r *rewriter) keepFractions() moveSet {
 	exact := r.moves.compared &^ r.moves.inSeconds
 	var innermost findings
 	for _, f := range r.moves.calls {
-		switch bit := r.moves.bit(f) &^ r.moves.stored; {
-		case bit&exact != 0:
+		if r.moves.bit(f)&exact&^r.moves.stored != 0 {
 			innermost.replace(spanOf(f.Name), sqlfunc.FractionDatetime)
-		case bit&r.moves.equated != 0:
-			innermost.replace(spanOf(f.Name), sqlfunc.EquatedDatetime)
 		}
 	}
 	r.edits = append(innermost.edits, r.edits...)

@@ -15,8 +15,7 @@ var byInstant = wrapper{"(", ") COLLATE " + sqlfunc.Instant}
 
 var byJSON = wrapper{"(", ") COLLATE " + sqlfunc.JSONOrder}
 
-// needsJSONOrder leaves out the columns of views, which keep their index. See [TextOrder].
-func (v value) needsJSONOrder() bool { return v.kind == jsonKind && !v.collated && v.origin == nil }
+func (v value) needsJSONOrder() bool { return v.kind == jsonKind && !v.collated }
 
 func (v value) needsInstant() bool { return v.layout == anyLayout && !v.collated && !v.constant }
 
@@ -29,6 +28,7 @@ func (r *rewriter) grouped(e ast.Expr, v value) {
 // distinct is grouped for the argument of an aggregate, which also reads it.
 func (r *rewriter) distinct(e ast.Expr, v value) {
 	r.moves.inSeconds |= v.moved
+	r.checkMatch(v)
 	if v.needsInstant() && !hasCollation(e) {
 		r.wrap(e, byInstant)
 	}
@@ -45,9 +45,7 @@ func (r *rewriter) ordered(term, computes ast.Expr, v value) {
 	case v.needsInstant():
 		r.wrap(term, byInstant)
 	case v.kind == dynamicKind && computes != nil:
-		r.wrap(computes, r.watch(sqlfunc.CheckOrder, term))
-	default:
-		r.noteOrder(v, timeText{})
+		r.wrap(computes, r.watch(sqlfunc.CheckOrder))
 	}
 }
 
@@ -58,17 +56,57 @@ func (r *rewriter) sorted(term, computes ast.Expr, v value) {
 		return
 	}
 	if computes != nil {
-		r.wrap(computes, r.watch(sqlfunc.CheckAmounts, term))
+		r.wrap(computes, r.watch(sqlfunc.CheckOrder))
 	}
 	r.wrap(term, byInstant)
 }
 
-// watch has a function check the values that meet at one place of the statement.
-func (r *rewriter) watch(function string, place ast.Node) wrapper {
-	if r.sortPlaces[place] == 0 {
-		r.sortPlaces[place] = len(r.sortPlaces) + 1
+// watch has a function check the values that meet wherever its result is used.
+func (r *rewriter) watch(function string) wrapper {
+	return wrapper{function + "(", fmt.Sprintf(", %d)", r.newPlace())}
+}
+
+func (r *rewriter) newPlace() int {
+	r.places++
+	return r.places
+}
+
+// wantColumn refuses a term that is the same in all rows, and has a parameter or a text that was
+// probably meant as the name of a column. A number is refused too, unless it is allowed.
+func (r *rewriter) wantColumn(clause string, term ast.Expr, allowsNumber bool) {
+	varies, mayName := false, false
+	ast.Walk(term, func(n ast.Node) bool {
+		r.spend(1)
+		switch n := n.(type) {
+		case *ast.BindParam:
+			mayName = true
+		case *ast.Literal:
+			mayName = mayName || n.Kind == ast.LitString || n.Kind == ast.LitFloat || n.Kind == ast.LitInteger && !allowsNumber
+		case *ast.FuncCall:
+			varies = varies || isAggregate(n) || n.Over != nil || fold(n.Name.Name) == "random"
+		}
+		varies = varies || r.resolved[n] != nil
+		return !varies
+	})
+	if mayName && !varies {
+		r.refuse(&ast.OrderingTerm{Span: spanOf(term)}, "name a column without quotes, or choose one with CASE :by WHEN 'name' THEN name WHEN 'due' THEN due END",
+			"%s %s has no effect, because it is a value and not a column", clause, r.show(term))
 	}
-	return wrapper{function + "(", fmt.Sprintf(", %d)", r.sortPlaces[place])}
+}
+
+// wantColumns is wantColumn for a window. There 1 is no column, but a usual way to say that all rows are
+// one partition, or that they are numbered in any order.
+func (r *rewriter) wantColumns(w *ast.WindowDef, numbersRows bool) {
+	isFiller := func(term ast.Expr) bool {
+		l, ok := bare(term).(*ast.Literal)
+		return !ok || l.Value == "0" || l.Value == "1"
+	}
+	for _, term := range w.Partition {
+		r.wantColumn("PARTITION BY", term, isFiller(term))
+	}
+	for _, term := range w.OrderBy {
+		r.wantColumn("ORDER BY", term.Expr, numbersRows && term.Order != ast.SortDesc && isFiller(term.Expr))
+	}
 }
 
 func hasCollation(e ast.Expr) bool {
@@ -90,6 +128,7 @@ func ordinal(term ast.Expr, columns []field) int {
 func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 	f := field{value: r.expr(term, p.scope), expr: term}
 	f.copies = r.resolved[bare(term)]
+	r.wantColumn("GROUP BY", term, true)
 	if i := ordinal(term, p.columns); i >= 0 {
 		f = p.columns[i]
 		r.valueColumn(&p.columns[i], f.isUnsortedMix())
@@ -127,6 +166,7 @@ func (r *rewriter) orderTerm(term ast.Expr, p *part, isLast bool) {
 	f := r.columnIn(term, p)
 	if f == nil {
 		f = &field{value: r.expr(term, p.scope), expr: term}
+		r.wantColumn("ORDER BY", term, true)
 		defer r.sortKey(term, f.value)
 	}
 	if isLast { // before another term, a fraction would break pages that continue after a shown time
@@ -163,9 +203,10 @@ func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []fiel
 		r.ordered(term, nil, columns[i].value)
 		return
 	}
+	check := r.watch(sqlfunc.CheckOrder)
 	for _, p := range parts {
-		if i < len(p.columns) {
-			r.ordered(term, p.columns[i].expr, p.columns[i].value)
+		if i < len(p.columns) && p.columns[i].expr != nil && p.columns[i].kind == dynamicKind && !p.columns[i].collated && !hasCollation(term) {
+			r.wrap(p.columns[i].expr, check)
 		}
 	}
 }
@@ -215,6 +256,7 @@ func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
 // distinctColumn prepares a result column by whose collation the values v are compared.
 func (r *rewriter) distinctColumn(c *field, v value) {
 	r.moves.inSeconds |= v.moved
+	r.checkMatch(v)
 	if !c.instant && v.needsInstant() {
 		r.convertColumn(c, byInstant)
 		c.instant = true

@@ -8,7 +8,7 @@
 //	max(due) < datetime(?)    max(due) < _firn_time(datetime(?))
 //	substr(_key, 6) > 100     _firn_differ(_firn_number(substr(_key, 6)), 100) > 0
 //
-// What cannot be converted gets a warning if the statement may be right as it is, and else an error.
+// What cannot be converted is an error.
 //
 // The text is edited in place, and never printed from the tree. No computation is moved, only
 // constants, columns and date functions are repeated, and parameters keep their numbers. The package
@@ -56,7 +56,6 @@ type Result struct {
 	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Warnings      []firn.SQLWarning
-	OrderedAsText []TextOrder
 	DeclaredTypes []string // for the caller to fill in, if HidesTypes
 	Reusable      bool     // for all arguments of the same [Shape]. Warnings depend on their values
 }
@@ -99,7 +98,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	}
 	r := &rewriter{
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
-		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{},
+		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, matched: map[ast.Node]int{},
 		truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
 		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
 	}
@@ -110,12 +109,6 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	r.listStars()
 	r.readJSON()
 	result = &Result{TextArgs: r.textArguments(), HidesTypes: r.hidesTypes, Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.readsArgument}
-	seen := map[TextOrder]bool{}
-	for _, c := range r.orderedAsText {
-		if !seen[c] {
-			result.OrderedAsText, seen[c] = append(result.OrderedAsText, c), true
-		}
-	}
 	withFraction := r.keepFractions()
 	r.edits = slices.DeleteFunc(r.edits, func(e edit) bool { return e.dropped != nil && *e.dropped })
 	r.keepNames()
@@ -139,15 +132,16 @@ type rewriter struct {
 	tables func(string) *Table
 
 	findings
-	resolved   map[ast.Node]*field // what each name of a column refers to
-	arguments  map[int]value       // by the number of their parameter
-	sortPlaces map[ast.Node]int    // their numbers, from 1
-	moves      moves
-	tokens     []token.Token // nil until they are needed
-	steps      int           // that are left
-	depth      int
+	resolved  map[ast.Node]*field // what each name of a column refers to
+	arguments map[int]value       // by the number of their parameter
+	matched   map[ast.Node]int    // the place of what reads JSON for [rewriter.checkMatch]
+	places    int                 // how many there are at which values meet
+	moves     moves
+	tokens    []token.Token // nil until they are needed
+	steps     int           // that are left
+	depth     int
 
-	alternatives  int // how many ORs are around the expression that is walked
+	alternatives  int // how many ORs and CASEs are around the expression that is walked
 	hidesTypes    bool
 	readsArgument bool                      // more of it than its [Shape] has decided something
 	truncated     map[ast.Expr]bool         // the expressions whose fraction is not wanted

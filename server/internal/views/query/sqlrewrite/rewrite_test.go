@@ -91,6 +91,9 @@ func (o *oracle) program(t *testing.T, sql string) (steps []string) {
 	}
 	defer stmt.Close()
 	for stmt.Step() {
+		if strings.Contains(stmt.ColumnText(5), "; ") { // a message, which quotes the statement
+			continue
+		}
 		steps = append(steps, fmt.Sprint(stmt.ColumnText(1), stmt.ColumnInt(2), stmt.ColumnInt(3), stmt.ColumnInt(4), stmt.ColumnText(5)))
 	}
 	return steps
@@ -114,7 +117,7 @@ func parenthesized(t *testing.T, sql string) string {
 	return splice(sql, f.edits)
 }
 
-// unparsed matches the one known form that the parser refuses. It runs with a warning.
+// unparsed matches the one known form that the parser refuses.
 var unparsed = regexp.MustCompile(`(?s)LIKE.*NOT.*NOT NULL.*ESCAPE`)
 
 // check reports whether the statement was valid, and changed.

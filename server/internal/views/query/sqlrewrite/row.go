@@ -7,7 +7,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -63,7 +62,7 @@ func (r *rewriter) row(e ast.Expr, s *scope) row {
 	case *ast.VectorExpr:
 		return row{operands: r.exprs(inner.List, s)}
 	case *ast.SubqueryExpr:
-		columns := r.selectStmt(inner.Select, s, asValues, nil).columns
+		columns := r.selectStmt(inner.Select, s, asOneRow, nil).columns
 		if len(columns) != 1 {
 			return subqueryRow(inner.Select, columns)
 		}
@@ -184,7 +183,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 			r.wrap(list[0], wrapper{"SELECT " + sqlfunc.Item + "(value) FROM json_each(", ")"}.around(markItems(true)))
 			rows[1] = subqueryRow(list[0], []field{{value: itemValue(jsonItem)}})
 		default:
-			r.warn(firn.WarnType, "the argument of IN, %s, is a single string, not a list; %s", r.show(only.node), listAdvice)
+			r.refuse(only.node, "pass a list, or "+listAdvice, "the argument of IN, %s, is a single string, not a list", r.show(only.node))
 		}
 	}
 	if len(left.operands) == 1 && left.operands[0].kind == dynamicKind {

@@ -47,8 +47,9 @@ type scope struct {
 	aliases []*field         // the result columns with AS, once all are known
 	windows []*ast.WindowDef // of calls
 
-	conditions []ast.Expr  // of WHERE and ON
-	using      [][2]*field // the columns that USING makes equal
+	conditions []ast.Expr      // of WHERE and ON
+	joins      []*ast.TableRef // that have the first conditions in their ON
+	using      [][2]*field     // the columns that USING makes equal
 	aggregates []*ast.FuncCall
 }
 

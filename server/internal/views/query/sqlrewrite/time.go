@@ -6,7 +6,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -75,7 +74,7 @@ func clockOf(args []operand) clock {
 		switch modifier := fold(literalText(args[i])); {
 		case modifier == "utc":
 			return utcClock
-		case modifier == "localtime" || strings.Contains(modifier, "/"): // a zone
+		case strings.Contains(modifier, "/"): // a zone
 			return wallClock
 		case args[i].parameter != nil && !args[i].is(isOtherDate): // has no digits, so it may be one
 			return anyClock
@@ -112,29 +111,29 @@ func formatted(args []operand) value {
 
 // comparesAsTime reports whether a makes its comparison with b one of times. Text that reads as a
 // time does so too, since arguments over HTTP have no other type, but not against other text.
-func comparesAsTime(a, b value) bool {
+func comparesAsTime(p purpose, a, b value) bool {
 	if a.kind != timeKind {
 		return a.layout != noLayout && (b.kind == dynamicKind || b.layout != noLayout && !(a.constant && b.constant))
 	}
-	// Days in a column of text compare rightly as they are, and the column keeps its index.
-	isDayColumn := b.kind == textKind && b.column && b.layout == noLayout && a.layout == dateLayout
+	// Days in a column of text match as they are, so a join keeps its index.
+	isDayColumn := p == forEquality && b.kind == textKind && b.column && b.layout == noLayout && a.layout == dateLayout
 	return !isDayColumn && !b.isNumber() && b.kind != nullKind && b.kind != blobKind
 }
 
 // differInLayout reports whether two values are times that would compare wrongly as text.
-func differInLayout(a, b value) bool {
-	return (comparesAsTime(a, b) || comparesAsTime(b, a)) && (a.layout != b.layout || a.layout == anyLayout)
+func differInLayout(p purpose, a, b value) bool {
+	return (comparesAsTime(p, a, b) || comparesAsTime(p, b, a)) && (a.layout != b.layout || a.layout == anyLayout)
 }
 
 // anyDiffersInLayout compares the first operand with the others.
-func anyDiffersInLayout(operands []*operand) bool {
+func anyDiffersInLayout(p purpose, operands []*operand) bool {
 	return !slices.ContainsFunc(operands, func(o *operand) bool { return o.collated }) &&
-		slices.ContainsFunc(operands[1:], func(o *operand) bool { return differInLayout(operands[0].value, o.value) })
+		slices.ContainsFunc(operands[1:], func(o *operand) bool { return differInLayout(p, operands[0].value, o.value) })
 }
 
 // compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
 // index. COLLATE would parse a constant again for each row, and spread to the expression around.
-func (r *rewriter) compareTimes(operands []*operand, withFraction moveSet) {
+func (r *rewriter) compareTimes(p purpose, operands []*operand, withFraction moveSet) {
 	if withFraction == 0 && convertConstants(operands) {
 		return
 	}
@@ -150,6 +149,8 @@ func (r *rewriter) compareTimes(operands []*operand, withFraction moveSet) {
 			r.replace(spanOf(o.node.(*ast.FuncCall).Name), sqlfunc.ExactDatetime)
 		case surelyTimes && !o.constant && !o.loose:
 			o.convert(call(sqlfunc.ToTime), timeKind)
+		case p == forOrder && !o.constant && !o.loose:
+			o.convert(call(sqlfunc.OrderTime), timeKind)
 		default:
 			o.convert(call(sqlfunc.TryTime), timeKind)
 		}
@@ -200,17 +201,18 @@ func convertTimeParts(p purpose, operands []*operand) {
 	}
 }
 
-// checkDifference warns of a result of timediff whose text does not tell what is asked.
+// checkDifference refuses a result of timediff whose text does not tell what is asked.
 func (r *rewriter) checkDifference(p purpose, difference ast.Node, v, other value) {
 	isMisspelled := other.constant && other.kind != nullKind && !other.is(isDifference)
 	if v.is(isDifference) && !v.constant && (p == forOrder || isMisspelled) {
-		r.warn(firn.WarnType, "%s is text such as '+0000-00-02 12:00:00.000', and is not compared as a length of time; use unixepoch(a) - unixepoch(b), which is in seconds, or a > datetime(b, '+2 days')", r.show(difference))
+		r.refuse(difference, "use unixepoch(a) - unixepoch(b), which is in seconds, or a > datetime(b, '+2 days')",
+			"%s is text such as '+0000-00-02 12:00:00.000', and is not compared as a length of time", r.show(difference))
 	}
 }
 
 const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
 
-// checkTime reports what a time cannot be compared with.
+// checkTime refuses what a time cannot be compared with.
 func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	r.checkDifference(p, time.node, time.value, other.value)
 	mayBeDefault := p == forEquality || other.constant && !other.is(isOtherDate) // as in coalesce(due, 0) > 0
@@ -222,27 +224,22 @@ func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	case other.isNumber():
 		r.timeWithNumber(p, time, other)
 	case time.clock == wallClock && other.clock == utcClock && hasTimesOfDay:
-		r.warn(firn.WarnType, "the local time %s is compared with %s, which is in UTC; use local() on both sides, or on neither", r.show(time.node), r.show(other.node))
+		r.refuse(other.node, "use local() on both sides, or on neither", "the local time %s is compared with %s, which is in UTC", r.show(time.node), r.show(other.node))
 	case !other.constant || other.layout != noLayout || other.is(isEmpty):
 	case other.is(isTimePrefix) && p == forOrder:
 	case other.is(isTimePrefix):
-		r.warn(firn.WarnType, "the time %s never equals %s, which is not a complete time; compare with >= and <, or use strftime", r.show(time.node), r.show(other.node))
-	case other.is(isOtherDate):
-		r.refuse(other.node, timeAdvice, "the time %s is compared with %s, which is not a time", r.show(time.node), r.show(other.node))
-	default: // such as 'infinity', or the 'all' that another condition tests for
-		r.warn(firn.WarnType, "the time %s is compared as text with %s, which is not a time; %s", r.show(time.node), r.show(other.node), timeAdvice)
+		r.refuse(other.node, "compare with >= and <, or use strftime", "the time %s never equals %s, which is not a complete time", r.show(time.node), r.show(other.node))
+	default:
+		r.refuse(other.node, timeAdvice, "the time %s is compared with %s, which is not a valid time", r.show(time.node), r.show(other.node))
 	}
 }
 
 func (r *rewriter) timeWithNumber(p purpose, time, number *operand) {
 	const advice = "put a time in quotes, as in '2026-03-01', or compare seconds with unixepoch(t)"
-	switch {
-	case number.is(isTimePrefix) && p == forOrder: // a year
-		number.convert(toText, textKind)
-		number.constant = true
-	case number.is(isEmpty) || time.loose:
-		r.warn(firn.WarnType, "the time %s is compared with the number %s; %s", r.show(time.node), r.show(number.node), advice)
-	default:
+	if isYear := number.is(isTimePrefix); !isYear || p != forOrder {
 		r.refuse(number.node, advice, "the time %s is compared with the number %s", r.show(time.node), r.show(number.node))
+		return
 	}
+	number.convert(toText, textKind)
+	number.constant = true
 }

@@ -1,6 +1,8 @@
 package sqlrewrite
 
 import (
+	"cmp"
+
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
@@ -169,6 +171,9 @@ func either(a, b value) value {
 	}
 	if v.origin = a.origin; v.origin == nil {
 		v.origin = b.origin
+	}
+	if v.kind == dynamicKind {
+		v.extracted = cmp.Or(a.extracted, b.extracted)
 	}
 	return v
 }

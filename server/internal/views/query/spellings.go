@@ -1,0 +1,65 @@
+package query
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/lexer"
+	"github.com/sqlc-dev/meyer/token"
+)
+
+// postgresSpellings says what to write instead of PostgreSQL's syntax and functions. A pattern matches
+// a statement in lower case, without comments, and with nothing between its quotes.
+var postgresSpellings = []struct{ pattern, instead string }{
+	{`::`, `CAST(x AS type)`},
+	{`\bilike\b`, `LIKE, which ignores case`},
+	{`\binterval ?['?:$\d]|\bmake_interval ?\(`, `datetime(t, '-7 days'), with one modifier for each unit`},
+	{`\b(timestamp|timestamptz|date|time|zone) ''`, `the text alone, as in '2026-03-01', or CAST('2026-03-01' AS timestamp)`},
+	{`\bat time zone( '')?|\btimezone ?\(`, `local(t, 'Europe/Berlin') for the local time, or utc(text, 'Europe/Berlin') for the reverse`},
+	{`\bdate_trunc ?\(`, `datetime(t, 'start of month') (or day, year), date(t, 'weekday -1') for the week, or strftime('%Y-%m-%d %H:00', t) for the hour`},
+	{`\b(extract|date_part) ?\(`, `CAST(strftime('%Y', t) AS integer) (or %m, %d, %H, %w), or unixepoch(t) for the epoch`},
+	{`\bto_char ?\(`, `strftime('%Y-%m-%d', t) for a time, or printf('%.2f', x) for a number`},
+	{`\b(to_timestamp|to_date|make_date) ?\(`, `CAST(text AS timestamp), or datetime(seconds, 'unixepoch')`},
+	{`\bage ?\(`, `timediff(a, b), or unixepoch(a) - unixepoch(b) for seconds`},
+	{`\b(greatest|least) ?\(`, `max(a, b) or min(a, b), with coalesce around what may be NULL`},
+	{`\bdistinct on\b`, `row_number() OVER (PARTITION BY … ORDER BY …) in a subquery, and keep the rows where it is 1`},
+	{`[=<>] ?(any|all|some) ?\(|^(any|some)\(|\barray ?[\[(]`, `x IN (1, 2), x IN (SELECT …), or x IN (?) with a list as the argument`},
+	{`@>|<@`, `data->>'field' = value, or EXISTS (SELECT 1 FROM json_each(list) WHERE value = x)`},
+	{`#>>?|\bjsonb?_extract_path(_text)? ?\(`, `data->>'$.a.b', or -> for JSON`},
+	{`\bsimilar to\b|!?~\*? ?['?:$]|\bregexp\w*`, `LIKE, GLOB or matches(text, words); there are no regular expressions`},
+	{`\b(array_agg|jsonb?_agg|jsonb?_object_agg) ?\(`, `json_group_array(x), json_group_object(key, x) or string_agg(x, ',')`},
+	{`\b(unnest|jsonb?_(array_elements|each|object_keys)(_text)?) ?\(`, `json_each(x) in FROM, which has the columns key and value`},
+	{`\b(jsonb?_\w+|to_jsonb?|row_to_json) ?\(`, `json_object, json_array, json_array_length, json_type, json_set or json_quote`},
+	{`\b(bool_or|bool_and|every) ?\(`, `max(condition) for any row, or min(condition) for all`},
+	{`\b(left|right) ?\(`, `substr(text, 1, n) for the start, or substr(text, -n) for the end`},
+	{`\b(position|strpos) ?\(`, `instr(text, part)`},
+	{`\bsplit_part ?\(`, `substr with instr, as in substr(text, instr(text, '-') + 1)`},
+	{`\bsubstring ?\([^(),]* (from|for)\b|\btrim ?\( ?(both|leading|trailing)\b`, `substr(text, start, length), or trim, ltrim or rtrim(text, characters)`},
+	{`\bfetch (first|next)\b|\blimit all\b`, `LIMIT 10 OFFSET 20, or LIMIT -1 for all rows`},
+	{`\blateral\b`, `a subquery in the column list, or a window function; json_each needs no LATERAL`},
+	{`\b(rollup|cube|grouping sets) ?\(`, `one SELECT for each grouping, joined by UNION ALL`},
+}
+
+// spellingAdvice returns the end of a message for a statement that has failed, or "" if it has none of
+// postgresSpellings. Of several it takes the first, at which SQLite has probably stopped.
+func spellingAdvice(sql string) (advice string) {
+	var words strings.Builder
+	end := 0
+	for _, t := range lexer.Lex(sql) {
+		if t.Pos > end {
+			words.WriteByte(' ')
+		}
+		if end = t.End; t.Kind == token.STRING {
+			words.WriteString("''")
+		} else {
+			words.WriteString(strings.ToLower(t.Text(sql)))
+		}
+	}
+	text, first := words.String(), words.Len()
+	for _, s := range postgresSpellings {
+		if at := regexp.MustCompile(s.pattern).FindStringIndex(text); at != nil && at[0] < first {
+			first, advice = at[0], "; instead of PostgreSQL's "+strings.Trim(text[at[0]:min(at[1], at[0]+40)], " ([?'$")+", write "+s.instead
+		}
+	}
+	return advice
+}
