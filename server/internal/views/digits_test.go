@@ -20,7 +20,7 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 			"SELECT sum(data->>'a') FROM ":                                      {"rows": "[[-1e-18]]"},
 			"SELECT data->>'id' FROM ":                                          {"rows": `[[89014103211118510720],[89014103211118510722],["89014103211118510720"]]`},
 			"SELECT data->>'a' FROM ":                                           {"warning": "-5.000000000000000001 is rounded"},
-			"SELECT count(DISTINCT data->>'id') FROM ":                          {"rows": "[[3]]"},
+			"SELECT count(DISTINCT data->>'id') FROM ":                          {"error": "both with and without quotes"},
 			"SELECT count(DISTINCT CAST(data->>'id' AS text)) FROM ":            {"rows": "[[2]]"},
 			"SELECT sum(data->>'id' = '89014103211118510720') FROM ":            {"rows": "[[2]]"},
 			"SELECT sum(CAST(data->>'a' AS real)) FROM ":                        {"rows": "[[0]]"},

@@ -27,7 +27,6 @@ var (
 		"SELECT count(1), count(category), count(DISTINCT type), count(*) FILTER (WHERE type = 'A'), count(nullif(type, 'A')) FROM events# WHERE $",
 		"SELECT lower(type), count(*) / 7, count(*) || '', 1.5 * count(*) / sum(count(*)) OVER () FROM events# WHERE $ GROUP BY 1 HAVING count(*) > '1'",
 		"SELECT type, count(*) FROM events# WHERE $ GROUP BY type COLLATE NOCASE",
-		"SELECT type, category, count(*) FROM events# WHERE $",
 		"SELECT type FROM events# WHERE $ GROUP BY 1",
 		"SELECT type, count(*) * 100 / (SELECT count(*) FROM events#) AS share FROM events# WHERE $ GROUP BY 1",
 		"SELECT type, count(*) FROM events# WHERE $ GROUP BY 1 UNION ALL SELECT 'all', count(*) FROM events# ORDER BY count(*), 1",
@@ -53,7 +52,7 @@ var (
 		"SELECT count(*) OVER () FROM events# WHERE $ LIMIT 1",
 		"SELECT count(*) FROM events# WHERE $ GROUP BY stream",
 		"SELECT count(*) FROM (SELECT type FROM events# WHERE $ LIMIT 7)",
-		"SELECT *, count(*) FROM events# WHERE $",
+		"SELECT *, count(*) FROM events# WHERE $ GROUP BY position",
 	}
 )
 
@@ -147,7 +146,7 @@ func (n countedNode) condition(q *firn.SQLQuery, head int) string {
 	case 2:
 		return "position BETWEEN " + position() + " AND 50 + " + position()
 	case 3, 4:
-		return "time" + operator + moment()
+		return "time" + strings.Replace(operator, " = ", " >= ", 1) + moment() // a time never equals a month
 	case 5:
 		q.Args = append(q.Args, n.oneOf("A", "Old", "New", "$deleted"))
 		return "type = ?"

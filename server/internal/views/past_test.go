@@ -29,11 +29,12 @@ func queryOfThePast(random *rand.Rand, head firn.Position) firn.SQLQuery {
 		table, since = "things_history", "_from"
 	}
 	key := func() string {
-		return oneOf("'7'", "7", "7.0", "CAST(7 AS INTEGER)", "'007'", "''", "'A'", "'a' COLLATE NOCASE", "NULL", "x'37'", "?1", fmt.Sprintf("'%d'", random.IntN(80)))
+		return oneOf("'7'", "'7.0'", "'007'", "''", "'A'", "'a' COLLATE NOCASE", "NULL", "x'37'", "?1", fmt.Sprintf("'%d'", random.IntN(80)))
 	}
 	condition := func() string {
 		how := oneOf(" = ", " = ", " < ", " <= ", " > ", " >= ", " IS ", " <> ")
 		return oneOf("1", "a._key"+how+key(), "a._key"+how+key(), "a._key IN ("+key()+", "+key()+")", "a._key GLOB '1*'",
+			"a._key"+oneOf(" = ", " IS ", " <> ")+oneOf("7", "CAST(7 AS INTEGER)"),
 			"a._key BETWEEN '1' AND '8'", "a.n"+how+"7",
 			"a."+since+how+fmt.Sprintf(oneOf("%d", "%d", "%d.5", "'%d'", "-%d", "9223372036854775807 /*%d*/"), position()),
 			fmt.Sprintf("(a.%s, a._key) > (%d, '3')", since, position()))

@@ -95,7 +95,7 @@ func TestTypesAndTimesInEveryTable(t *testing.T) {
 		}
 		for sql, want := range map[string]string{
 			`SELECT DISTINCT total, sold, weight, items FROM $T WHERE _key = 'sale-1'`:                       `[[100.10,"2026-01-01T10:00:39Z",1,[1]]]`,
-			`SELECT DISTINCT _key FROM $T ORDER BY sold`:                                                     `[["sale-3"],["sale-1"],["sale-2"]]`,
+			`SELECT _key FROM (SELECT DISTINCT _key, sold FROM $T) ORDER BY sold`:                            `[["sale-3"],["sale-1"],["sale-2"]]`,
 			`SELECT DISTINCT _key FROM $T WHERE sold = '2026-01-01T12:00:39+02:00'`:                          `[["sale-1"]]`,
 			`SELECT DISTINCT _key FROM $T WHERE '2026-01-01 10:00:39' < sold`:                                `[["sale-2"]]`,
 			`SELECT DISTINCT _key FROM $T WHERE sold IN ('2026-01-01T09:00:00Z', '2027-01-01')`:              `[["sale-3"]]`,

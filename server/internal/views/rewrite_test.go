@@ -185,6 +185,7 @@ func TestTypesOfTimesInIndexedText(t *testing.T) {
 	for condition, want := range map[string]map[string]string{
 		"at BETWEEN datetime(now(), '-1 hour') AND now()": {"rows": "[[2]]"},
 		"z > '2026-03-01T11:00:00+00:00'":                 {"rows": "[[0]]"},
+		"us > date(now())":                                {"error": "03/01/2027"},
 		"us > now()":                                      {"error": "03/01/2027"},
 	} {
 		n.wantAnswer(firn.SQLQuery{SQL: "SELECT count(*) FROM logs WHERE " + condition}, want)

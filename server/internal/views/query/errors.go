@@ -159,10 +159,8 @@ func (r *run) errNoTable(name string) error {
 	case isHistory && !l.Shown().History:
 		return firn.Errorf(firn.ErrNotFound, "the view %s keeps no history; define it with history: true", view)
 	}
-	if advice := spellingAdvice(name + "("); advice != "" && strings.Contains(r.SQL, name+"(") {
-		return firn.Errorf(firn.ErrInvalid, "there is no function %.64s%s", name, advice)
-	}
-	return errNoView(r.catalog, r.who, "table", name, definition.EventsTable)
+	err := errNoView(r.catalog, r.who, "table", name, definition.EventsTable)
+	return firn.Errorf(firn.ErrNotFound, "%v%s", err, spellingAdvice(r.SQL)) // as for unnest(x)
 }
 
 func errNoView(c *schema.Catalog, who Caller, noun, name string, others ...string) error {

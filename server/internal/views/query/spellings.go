@@ -1,6 +1,7 @@
 package query
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -14,8 +15,8 @@ var postgresSpellings = []struct{ pattern, instead string }{
 	{`::`, `CAST(x AS type)`},
 	{`\bilike\b`, `LIKE, which ignores case`},
 	{`\binterval ?['?:$\d]|\bmake_interval ?\(`, `datetime(t, '-7 days'), with one modifier for each unit`},
-	{`\b(timestamp|timestamptz|date|time|zone) ''`, `the text alone, as in '2026-03-01', or CAST('2026-03-01' AS timestamp)`},
 	{`\bat time zone( '')?|\btimezone ?\(`, `local(t, 'Europe/Berlin') for the local time, or utc(text, 'Europe/Berlin') for the reverse`},
+	{`\b(timestamp|timestamptz|date|time) ''`, `the text alone, as in '2026-03-01', or CAST('2026-03-01' AS timestamp)`},
 	{`\bdate_trunc ?\(`, `datetime(t, 'start of month') (or day, year), date(t, 'weekday -1') for the week, or strftime('%Y-%m-%d %H:00', t) for the hour`},
 	{`\b(extract|date_part) ?\(`, `CAST(strftime('%Y', t) AS integer) (or %m, %d, %H, %w), or unixepoch(t) for the epoch`},
 	{`\bto_char ?\(`, `strftime('%Y-%m-%d', t) for a time, or printf('%.2f', x) for a number`},
@@ -23,7 +24,7 @@ var postgresSpellings = []struct{ pattern, instead string }{
 	{`\bage ?\(`, `timediff(a, b), or unixepoch(a) - unixepoch(b) for seconds`},
 	{`\b(greatest|least) ?\(`, `max(a, b) or min(a, b), with coalesce around what may be NULL`},
 	{`\bdistinct on\b`, `row_number() OVER (PARTITION BY … ORDER BY …) in a subquery, and keep the rows where it is 1`},
-	{`[=<>] ?(any|all|some) ?\(|^(any|some)\(|\barray ?[\[(]`, `x IN (1, 2), x IN (SELECT …), or x IN (?) with a list as the argument`},
+	{`[=<>] ?(any|all|some) ?\(|^any\(|\barray ?[\[(]`, `x IN (1, 2), x IN (SELECT …), or x IN (?) with a list as the argument; for < and >, use min or max`},
 	{`@>|<@`, `data->>'field' = value, or EXISTS (SELECT 1 FROM json_each(list) WHERE value = x)`},
 	{`#>>?|\bjsonb?_extract_path(_text)? ?\(`, `data->>'$.a.b', or -> for JSON`},
 	{`\bsimilar to\b|!?~\*? ?['?:$]|\bregexp\w*`, `LIKE, GLOB or matches(text, words); there are no regular expressions`},
@@ -41,7 +42,7 @@ var postgresSpellings = []struct{ pattern, instead string }{
 }
 
 // spellingAdvice returns the end of a message for a statement that has failed, or "" if it has none of
-// postgresSpellings. Of several it takes the first, at which SQLite has probably stopped.
+// postgresSpellings.
 func spellingAdvice(sql string) (advice string) {
 	var words strings.Builder
 	end := 0
@@ -55,10 +56,12 @@ func spellingAdvice(sql string) (advice string) {
 			words.WriteString(strings.ToLower(t.Text(sql)))
 		}
 	}
-	text, first := words.String(), words.Len()
+	text := words.String()
 	for _, s := range postgresSpellings {
-		if at := regexp.MustCompile(s.pattern).FindStringIndex(text); at != nil && at[0] < first {
-			first, advice = at[0], "; instead of PostgreSQL's "+strings.Trim(text[at[0]:min(at[1], at[0]+40)], " ([?'$")+", write "+s.instead
+		pattern := regexp.MustCompile(s.pattern)
+		if found := pattern.FindString(text); found != "" {
+			advice += fmt.Sprintf("; instead of PostgreSQL's %.40s, write %s", strings.Trim(found, " ([?'$"), s.instead)
+			text = pattern.ReplaceAllString(text, " ") // so that a more general pattern does not match it too
 		}
 	}
 	return advice

@@ -46,7 +46,13 @@ func date(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-// timeAsText makes time or datetime.
+func timeOfDay(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if r, ok := s.evaluateClock(ctx, args); ok {
+		s.resultText(ctx, r.appendTime(s.buffer[:0]))
+	}
+}
+
+// timeAsText makes a variant of datetime.
 func timeAsText(appendText func(reading, []byte) []byte) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		if r, ok := s.evaluate(ctx, args); ok {
@@ -102,6 +108,15 @@ func timediff(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 // evaluate applies modifiers to a time. If it returns false, the function's result is NULL or an error.
 func (s *Statement) evaluate(ctx sqlite3.Context, args []sqlite3.Value) (reading, bool) {
+	r, ok := s.evaluateClock(ctx, args)
+	if ok && r.lacksDate && r.micros < year0 {
+		s.failNoTime(args[0])
+	}
+	return r, ok
+}
+
+// evaluateClock is evaluate for a time of day, as which a fraction of days can be shown too.
+func (s *Statement) evaluateClock(ctx sqlite3.Context, args []sqlite3.Value) (reading, bool) {
 	if len(args) == 0 {
 		return s.readClock(), true
 	}
@@ -118,7 +133,6 @@ func (s *Statement) evaluate(ctx sqlite3.Context, args []sqlite3.Value) (reading
 	}
 	if settlesDay := len(s.steps) > 0 && (s.steps[0].kind == floor || s.steps[0].kind == ceiling); r.excessDays > 0 && !settlesDay {
 		s.failNoTime(args[0])
-		return r, false
 	}
 	for i := 0; i < len(s.steps) && max(r.micros, -r.micros) <= outOfRange; i++ { // further steps could overflow
 		r.settleDay(s.steps[i].kind)
@@ -160,7 +174,6 @@ func (s *Statement) readTime(v sqlite3.Value, unit *modifier) (reading, bool) {
 	r, ok := s.readText(v.RawText())
 	if ok && unit != nil && unit.kind != eitherUnit {
 		s.fail("%s is not a number, which 'unixepoch' and 'julianday' need; leave the modifier out, or write 'auto'", shown(v))
-		return r, false
 	}
 	if ok {
 		return r, true
@@ -195,9 +208,8 @@ func (s *Statement) readNumber(v sqlite3.Value, unit *modifier) (reading, bool) 
 		r.lacksDate = r.micros < year0
 		if isUnlikely := r.lacksDate && n >= 1 && n == math.Trunc(n); isUnlikely || !r.inRange() {
 			s.failNoTime(v)
-			return r, false
 		}
-		return r, true
+		return r, r.inRange()
 	}
 	if guessesSeconds := unit.kind == eitherUnit && !r.inRange(); guessesSeconds || unit.kind == unixSeconds {
 		r.micros = microsIn(n, second)

@@ -42,7 +42,7 @@ func randomModifier(random *rand.Rand) string {
 
 var (
 	monthStep = regexp.MustCompile(`, '([^' ]+ (month|year)s?|[-+]\d{4}-\d\d-\d\d[^']*)'(, 'subsec\w*')*(, 'ceiling')?`)
-	lacksDate = regexp.MustCompile(`^date\('\d\d:`)
+	lacksDate = regexp.MustCompile(`^(date\(|strftime\('[^']*', )'\d\d:`)
 )
 
 func withFloor(step string) string {
@@ -128,7 +128,9 @@ func TestMistakesInDates(t *testing.T) {
 	db.refuses(`date(1772323200000, 'unixepoch')`, `not milliseconds`)
 	db.refuses(`date('2026-03-01', 'unixepoch')`, `leave the modifier out`)
 	db.refuses(`date('2026-02-30')`, `"2026-02-30" is not a valid time`)
-	db.refuses(`date('10:00')`, `is not a valid time`)
+	for _, sql := range []string{`date('10:00')`, `datetime(0)`, `unixepoch('12.5')`, `strftime('%Y', 0.5)`, `time('25:00')`} {
+		db.refuses(sql, `is not a valid time`)
+	}
 	db.want(`date('2026-01-31', '+1 month'), date('2026-01-31', '+1 month', 'start of month'), date('2026-03-31', '-1 month', '+1 day'), date('2024-02-29', '+1 year')`,
 		`'2026-02-28' '2026-02-01' '2026-03-01' '2025-02-28'`)
 	db.want(`timediff('2026-03-03', '2026-01-31')`, `'+0000-01-03 00:00:00.000'`)

@@ -172,7 +172,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 
 		create("now", 0, now),
 		create("date", anyNumber, date),
-		create("time", anyNumber, timeAsText(reading.appendTime)),
+		create("time", anyNumber, timeOfDay),
 		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
 		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),
 		create(FractionDatetime, anyNumber, timeAsText(reading.appendWithFraction)),

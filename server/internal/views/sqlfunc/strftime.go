@@ -13,10 +13,13 @@ func strftime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if len(args) == 0 {
 		return
 	}
-	r, ok := s.evaluate(ctx, args[1:])
+	r, ok := s.evaluateClock(ctx, args[1:])
 	format := args[0].RawText()
 	if !ok || format == nil {
 		return
+	}
+	if r.lacksDate && bytes.ContainsAny(format, "YFGm") {
+		s.failNoTime(args[1])
 	}
 	if bytes.IndexByte(format, '%') < 0 {
 		s.fail("the strftime format %s has no %%, so its result would be constant; use a format like strftime('%%Y-%%m-%%d', t)", shown(args[0]))

@@ -16,10 +16,8 @@ const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, unixe
 
 // arithmetic makes an operation exact.
 func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
-	if x.kind == timeKind || y.kind == timeKind {
-		r.timeInArithmetic(e, x)
-		return value{kind: numberKind}
-	}
+	r.checkNoTime(e.X, x)
+	r.checkNoTime(e.Y, y)
 	result := either(x.asNumber(), y.asNumber())
 	result.float, result.real = x.float || y.float, x.real || y.real
 	if multipliesFractions := e.Op == ast.OpMul && !x.isInteger() && !y.isInteger(); multipliesFractions || e.Op == ast.OpDiv {
@@ -82,17 +80,11 @@ func needsNoWarning(op ast.Operator, y value) bool {
 	return (op == ast.OpDiv || op == ast.OpMod) && y.constant && !y.is(isEmpty)
 }
 
-// timeInArithmetic refuses an operation in which SQLite would take a time for its year.
-func (r *rewriter) timeInArithmetic(e *ast.BinaryExpr, x value) {
-	time := e.X
-	if x.kind != timeKind {
-		time = e.Y
+// checkNoTime refuses a time where a number is needed. SQLite would take its year.
+func (r *rewriter) checkNoTime(n ast.Node, v value) {
+	if v.kind == timeKind {
+		r.refuse(n, timeArithmeticAdvice, "the time %s is used as a number", r.show(n))
 	}
-	r.refuse(e, timeArithmeticAdvice, "%s computes with the time %s, which is not a number", r.show(e), r.show(time))
-}
-
-func (r *rewriter) timeAsNumber(time ast.Node) {
-	r.refuse(time, timeArithmeticAdvice, "the time %s is used as a number", r.show(time))
 }
 
 // asNumber returns the value as arithmetic sees it.
@@ -146,9 +138,8 @@ func (v value) mayBeText() bool {
 }
 
 func (r *rewriter) wantNumberBy(function string, o operand) value {
+	r.checkNoTime(o.node, o.value)
 	switch {
-	case o.kind == timeKind:
-		r.timeAsNumber(o.node)
 	case o.is(isDigits) && !o.is(isLong):
 	case o.mayBeText():
 		r.wrap(o.node, call(function))

@@ -68,9 +68,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 }
 
 func (r *rewriter) castToDecimal(e *ast.CastExpr, typ string, x operand) value {
-	if x.kind == timeKind {
-		r.timeAsNumber(x.node)
-	}
+	r.checkNoTime(x.node, x.value)
 	v := value{kind: decimalKind, form: longForm, quotient: x.quotient, cast: true, sized: x.sized, places: x.places, short: x.isShort(), summed: x.summed, affinity: true}
 	w := call(sqlfunc.ToDecimal)
 	if places, given := placesOf(typ, e.Type.Args); given {

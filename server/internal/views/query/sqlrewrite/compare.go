@@ -55,7 +55,7 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
 	}
 	r.addKeyCondition(e, x, y)
-	if anyDiffersInLayout(p, []*operand{&x, &y}) {
+	if anyDiffersInLayout([]*operand{&x, &y}) || p == forOrder && (r.checkDays(x, y) || r.checkDays(y, x)) {
 		r.addDayRange(e, x, e.Op, y)
 	}
 }
@@ -74,7 +74,7 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	}
 	rows[1].operands[0].rounds, rows[2].operands[0].rounds = roundsUp, roundsDown
 	r.compareRows(forOrder, rows...)
-	if !e.Not && anyDiffersInLayout(forOrder, []*operand{&x, &low, &high}) {
+	if !e.Not && (anyDiffersInLayout([]*operand{&x, &low, &high}) || r.checkDays(x, low, high)) {
 		r.addDayRange(e, x, ast.OpGe, low)
 		r.addDayRange(e, x, ast.OpLe, high)
 	}
@@ -116,7 +116,7 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.checkTime(p, o, first)
 	}
 	withFraction := r.moves.compare(p, operands)
-	if anyDiffersInLayout(p, operands) {
+	if anyDiffersInLayout(operands) {
 		r.compareTimes(p, operands, withFraction)
 		return
 	}
@@ -139,9 +139,9 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 			r.withText(p, first, o)
 		case first.kind == textKind:
 			r.withText(p, o, first)
-		case p == forEquality:
-			r.checkJoin(first.value, o.value)
-		case first.kind == jsonKind && o.kind == jsonKind && !o.constant:
+		case p == forEquality && first.extracted != nil && o.extracted != nil:
+			r.checkMatch(first.value, o.value)
+		case p == forOrder && first.kind == jsonKind && o.kind == jsonKind && !o.constant:
 			o.add(byJSON)
 		}
 	}
@@ -150,21 +150,15 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 // checkMatch watches values of JSON that are told apart or joined, of which 7 would miss "7". It does so
 // where they are read, since a conversion at a join would cost its index.
 func (r *rewriter) checkMatch(values ...value) {
-	place := 0
+	r.places++
+	place := r.places
 	for _, v := range values {
-		place = cmp.Or(place, r.matched[v.extracted])
+		place = cmp.Or(r.matched[v.extracted], place)
 	}
 	for _, v := range values {
 		if v.extracted != nil {
-			place = cmp.Or(place, r.newPlace())
 			r.matched[v.extracted] = place
 		}
-	}
-}
-
-func (r *rewriter) checkJoin(a, b value) {
-	if a.extracted != nil && b.extracted != nil {
-		r.checkMatch(a, b)
 	}
 }
 
@@ -243,7 +237,7 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		o.convert(check, dynamicKind)
 		text.convert(check, textKind)
 	case p == forOrder:
-		if text.constant && o.kind == dynamicKind && r.wantDigits(o.node, allDigits) { // or any number would be less
+		if text.constant && text.is(isEmpty|isLikeNumber) && o.kind == dynamicKind && r.wantDigits(o.node, allDigits) { // or any number would be less
 			o.form = nativeForm
 			o.convertToText()
 		}
@@ -284,7 +278,7 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 	r.moves.compare(p, operands)
 	r.convertOperands(args)
 	switch {
-	case anyDiffersInLayout(p, operands):
+	case anyDiffersInLayout(operands):
 		r.wrap(args[0].node, byInstant)
 	case p == forOrder:
 		check := r.watch(sqlfunc.CheckOrder)

@@ -25,6 +25,7 @@ const (
 	isEmpty        content = 1 << iota // '' or 0
 	isNumeral                          // '-9.50'
 	isDigits                           // '007'
+	isLikeNumber                       // '1,250.00'
 	isTruth                            // 'true' or 'yes'
 	isJSONBoolean                      // 'true' or 'false'
 	isTimePrefix                       // '2026-03', or the number 2026
@@ -69,6 +70,7 @@ func textConstant(text string) value {
 		isLong.when(sqlfunc.IsLong([]byte(text))) |
 		isDifference.when(len(text) == len("+0000-00-02 00:00:00.000") && (text[0] == '+' || text[0] == '-')) |
 		isDigits.when(strings.Trim(text, digits) == "") |
+		isLikeNumber.when(strings.Trim(text, digits+",.' -") == "") |
 		isTruth.when(truth) |
 		isJSONBoolean.when(text == "true" || text == "false") |
 		isPlainPattern.when(sqlfunc.IsPlainPattern(text)) |

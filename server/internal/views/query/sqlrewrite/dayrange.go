@@ -27,6 +27,21 @@ func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand
 	}
 }
 
+// checkDays makes a column that is ordered as text against dates fail on a text such as '31.01.2026'. It
+// parses only texts outside the usual years, since parsing all would halve the rate of a scan. If it
+// reports true, the comparison needs a range for its index.
+func (r *rewriter) checkDays(column operand, dates ...operand) bool {
+	name, ok := r.repeated(column.node.(ast.Expr))
+	for _, date := range dates {
+		_, hasRange := r.repeatedTime(date.node.(ast.Expr))
+		ok = ok && areDays(column.value, date.value) && (hasRange || !column.indexed)
+	}
+	if ok {
+		r.wrap(column.node, wrapper{"iif(", fmt.Sprintf(" BETWEEN '190' AND '21' OR %s(%s) NOTNULL, %[2]s, NULL)", sqlfunc.OrderTime, name)})
+	}
+	return ok
+}
+
 func (r *rewriter) addDayBound(e ast.Expr, column operand, bound, extreme string, time operand) {
 	if !column.indexed || column.kind != textKind || column.origin == nil {
 		return

@@ -214,17 +214,13 @@ func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 		if !o.is(isAlwaysTrue) && !r.matchesArgument(o.node) {
 			continue
 		}
-		if result.content = isAlwaysTrue; i > 0 && (r.readsArgument || r.hasCall(e.X)) { // else it cannot fail, and is cached
+		mayFail := r.readsArgument || strings.Contains(r.query.SQL[e.X.Pos():e.X.End()], "(") // else it is better cached
+		if result.content = isAlwaysTrue; i > 0 && mayFail {
 			r.wrap(e, wrapper{"(1 OR ", ")"})
 			r.readsArgument = true
 		}
 	}
 	return result
-}
-
-func (r *rewriter) hasCall(e ast.Expr) bool {
-	r.spend(e.End() - e.Pos())
-	return strings.Contains(r.query.SQL[e.Pos():e.End()], "(")
 }
 
 // matchesArgument reports whether a condition equates a parameter with the value that it has.

@@ -49,7 +49,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 		}
 		for _, name := range joinColumns(ref, right) {
 			if a, b := r.findColumn(left, "", name), r.findColumn(right, "", name); a != nil && b != nil {
-				r.checkJoin(a.value, b.value)
+				r.checkMatch(a.value, b.value)
 				r.joinUsing(a, b, ref.Join.Type)
 				s.using = append(s.using, [2]*field{a, b})
 			}
@@ -150,13 +150,12 @@ func joinColumns(ref *ast.TableRef, right []*source) (names []string) {
 func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	right.merged = true
 	r.moves.compare(forEquality, []*operand{{value: left.value}, {value: right.value}})
-	needsInstant := !left.instant && differInLayout(forEquality, left.value, right.value)
+	needsInstant := !left.instant && differInLayout(left.value, right.value)
 	switch {
 	case needsInstant && !left.source.ref.HasArgs:
 		r.convertSource(left, byInstant)
 		left.instant = true
-	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value),
-		mayRound(left.value, right.value) || mayRound(right.value, left.value):
+	case needsInstant || mayMiss(left.value, right.value) || mayMiss(right.value, left.value):
 		r.refuse(right.source.ref, "join with ON", "the column %.64s has a different type on each side of the join", left.name)
 	}
 	areKeys := left.form == keyForm && right.form == keyForm
@@ -194,12 +193,10 @@ func (r *rewriter) joinByValue(c, other *field) {
 	}
 }
 
-func neverEqual(number, text value) bool {
-	return number.isNumber() && text.kind == textKind && !number.affinity && !text.affinity
+// mayMiss reports whether SQLite would compare a number with text unconverted, or round the text for it.
+func mayMiss(number, text value) bool {
+	return text.kind == textKind && (number.kind == decimalKind || number.isNumber() && !number.affinity && !text.affinity)
 }
-
-// mayRound reports whether SQLite would convert text for a comparison with an amount, unchecked.
-func mayRound(number, text value) bool { return number.kind == decimalKind && text.kind == textKind }
 
 // convertSource puts a table into a subquery in which one column is converted.
 func (r *rewriter) convertSource(column *field, w wrapper) {

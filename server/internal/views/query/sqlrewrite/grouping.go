@@ -17,17 +17,14 @@ type grouping struct {
 	join        *ast.TableRef   // whose ON is being followed; nil: a WHERE
 }
 
-// checkGrouping refuses a column that may differ within a group, in the result or in others.
-func (r *rewriter) checkGrouping(p *part, groups []field, others []ast.Expr, u use) {
+// checkGrouping refuses a column that may differ within a group, in some result columns or in others.
+func (r *rewriter) checkGrouping(p *part, groups, columns []field, others []ast.Expr) {
 	if r.picksRow(p.scope.aggregates) {
 		return
 	}
 	g := r.groupingBy(groups, p.scope)
 	var varying *field
-	for _, c := range p.columns {
-		if u == asExistence {
-			break
-		}
+	for _, c := range columns {
 		if c.expr != nil {
 			others = append(others, c.expr)
 		} else if varying == nil && !g.columns[c.copies] {
@@ -42,6 +39,25 @@ func (r *rewriter) checkGrouping(p *part, groups []field, others []ast.Expr, u u
 	}
 	if varying != nil {
 		r.refuse(p.query, "group by it, or put it into an aggregate such as min", "the column %.64s is neither in GROUP BY nor in an aggregate", varying.name)
+	}
+}
+
+// checkDistinct refuses to sort distinct rows by a column of which the result has nothing.
+func (r *rewriter) checkDistinct(p *part) {
+	shown := slices.Clone(p.columns)
+	for _, c := range p.query.Columns {
+		ast.Walk(c, func(n ast.Node) bool {
+			if r.spend(1); r.resolved[n] != nil {
+				shown = append(shown, field{copies: r.resolved[n]})
+			}
+			return true
+		})
+	}
+	g := r.groupingBy(shown, p.scope)
+	for _, term := range p.query.OrderBy {
+		if f := g.varyingIn(term); f != nil {
+			r.refuse(term, "select it too, or use GROUP BY and order by an aggregate such as min", "SELECT DISTINCT is ordered by the column %.64s, which is not in its result", f.name)
+		}
 	}
 }
 
@@ -126,13 +142,11 @@ func (g *grouping) followEquality(from, to ast.Expr) {
 
 // keepsUnmatched reports whether an outer join keeps rows of a table for which its ON is false.
 func (g *grouping) keepsUnmatched(src *source) bool {
-	if g.join == nil || g.join.Join == nil {
-		return false
+	side := ast.JoinRight
+	if g.join != nil && src.ref.Pos() < g.join.Pos() {
+		side = ast.JoinLeft
 	}
-	if src.ref.Pos() < g.join.Pos() {
-		return g.join.Join.Type&ast.JoinLeft != 0
-	}
-	return g.join.Join.Type&ast.JoinRight != 0
+	return g.join != nil && g.join.Join != nil && g.join.Join.Type&side != 0
 }
 
 // varyingIn returns a column that makes an expression differ within a group, or nil.
@@ -148,7 +162,7 @@ func (g *grouping) varyingIn(n ast.Node) *field {
 	case f.source.scope == g.scope && !g.columns[f]:
 		return f
 	}
-	if f, ok := n.(*ast.FuncCall); ok && isAggregate(f) && !g.readsOtherTable(f) {
+	if f, ok := n.(*ast.FuncCall); ok && isAggregate(f) && !g.isOfSubquery(f) {
 		return nil
 	}
 	for _, child := range n.Children() {
@@ -162,17 +176,15 @@ func (g *grouping) varyingIn(n ast.Node) *field {
 	return nil
 }
 
-// readsOtherTable reports whether an aggregate belongs to a subquery, because it has a column of that.
-func (g *grouping) readsOtherTable(call *ast.FuncCall) (reads bool) {
-	if !slices.Contains(g.scope.aggregates, call) {
-		ast.Walk(call, func(n ast.Node) bool {
-			g.spend(1)
-			f := g.resolved[n]
-			reads = reads || f != nil && f.source != nil && f.source.scope != g.scope
-			return !reads
-		})
-	}
-	return reads
+// isOfSubquery reports whether an aggregate belongs to a subquery, because it has a column of that.
+func (g *grouping) isOfSubquery(call *ast.FuncCall) (reads bool) {
+	ast.Walk(call, func(n ast.Node) bool {
+		g.spend(1)
+		f := g.resolved[n]
+		reads = reads || f != nil && f.source != nil && f.source.scope != g.scope
+		return !reads
+	})
+	return reads && !slices.Contains(g.scope.aggregates, call)
 }
 
 // keysOf returns the sets of result columns that evidently identify a row.

@@ -63,16 +63,12 @@ func (r *rewriter) sorted(term, computes ast.Expr, v value) {
 
 // watch has a function check the values that meet wherever its result is used.
 func (r *rewriter) watch(function string) wrapper {
-	return wrapper{function + "(", fmt.Sprintf(", %d)", r.newPlace())}
-}
-
-func (r *rewriter) newPlace() int {
 	r.places++
-	return r.places
+	return wrapper{function + "(", fmt.Sprintf(", %d)", r.places)}
 }
 
 // wantColumn refuses a term that is the same in all rows, and has a parameter or a text that was
-// probably meant as the name of a column. A number is refused too, unless it is allowed.
+// probably meant as the name of a column. So is a number alone, unless allowsNumber and it is whole.
 func (r *rewriter) wantColumn(clause string, term ast.Expr, allowsNumber bool) {
 	varies, mayName := false, false
 	ast.Walk(term, func(n ast.Node) bool {
@@ -81,7 +77,8 @@ func (r *rewriter) wantColumn(clause string, term ast.Expr, allowsNumber bool) {
 		case *ast.BindParam:
 			mayName = true
 		case *ast.Literal:
-			mayName = mayName || n.Kind == ast.LitString || n.Kind == ast.LitFloat || n.Kind == ast.LitInteger && !allowsNumber
+			isNumber := n.Kind == ast.LitFloat || n.Kind == ast.LitInteger && !allowsNumber
+			mayName = mayName || n.Kind == ast.LitString || isNumber && n == bare(term)
 		case *ast.FuncCall:
 			varies = varies || isAggregate(n) || n.Over != nil || fold(n.Name.Name) == "random"
 		}
@@ -99,7 +96,7 @@ func (r *rewriter) wantColumn(clause string, term ast.Expr, allowsNumber bool) {
 func (r *rewriter) wantColumns(w *ast.WindowDef, numbersRows bool) {
 	isFiller := func(term ast.Expr) bool {
 		l, ok := bare(term).(*ast.Literal)
-		return !ok || l.Value == "0" || l.Value == "1"
+		return ok && (l.Value == "0" || l.Value == "1")
 	}
 	for _, term := range w.Partition {
 		r.wantColumn("PARTITION BY", term, isFiller(term))

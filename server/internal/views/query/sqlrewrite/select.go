@@ -61,33 +61,22 @@ func (r *rewriter) selectStmt(stmt *ast.SelectStmt, outer *scope, u use, defines
 	}
 	hasOneRow := slices.ContainsFunc(rows.keys, func(key []int) bool { return len(key) == 0 })
 	if u == asOneRow && !hasOneRow && !r.limitsToOne(parts[len(parts)-1].query) {
-		r.wantOneRow(stmt, parts, rows.columns)
+		r.wantOneRow(stmt, rows.columns)
 	}
 	return rows
 }
 
 // wantOneRow makes a subquery fail if it has a second row. SQLite would stop at the first, but not in an
 // aggregate, where a bare column has the value of the only row.
-func (r *rewriter) wantOneRow(stmt *ast.SelectStmt, parts []part, columns []field) {
+func (r *rewriter) wantOneRow(stmt *ast.SelectStmt, columns []field) {
 	fail := failure("the subquery (" + r.show(stmt) + ") has more than one row; use IN, an aggregate, or ORDER BY with LIMIT 1")
 	only := wrapper{"CASE count(*) WHEN 0 THEN NULL WHEN 1 THEN ", " ELSE " + fail.before + "0" + fail.after + " END"}
-	p, q := parts[0], parts[0].query
-	inPlace := len(parts) == 1 && q != nil && !p.isGrouped() && q.Distinct != ast.DistinctDistinct && q.Limit == nil &&
-		len(q.OrderBy)+len(p.scope.windows)+len(p.scope.aliases) == 0 && !slices.ContainsFunc(columns, func(c field) bool { return c.expr == nil })
-	wrappers := make([]wrapper, len(columns))
 	for i := range columns {
 		c := &columns[i]
 		r.hidesTypes = r.hidesTypes || c.isColumn()
 		c.affinity = c.affinity && c.isNumber() && c.kind != realKind // for which text is converted by a call
-		if wrappers[i] = only; inPlace {
-			r.wrap(c.expr, only)
-		} else if c.kind == jsonKind && c.copies == nil { // a subquery in FROM makes it text
-			wrappers[i] = only.around(call("json"))
-		}
 	}
-	if !inPlace {
-		r.selectFrom(stmt, wrappers)
-	}
+	r.selectFrom(stmt, slices.Repeat([]wrapper{only}, len(columns)))
 }
 
 func (r *rewriter) values(clause *ast.ValuesClause, s *scope) (rows relation) {
@@ -148,8 +137,13 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 			r.valueColumn(&p.columns[i], p.columns[i].isUnsortedMix())
 		}
 	}
-	if p.isGrouped() {
-		r.checkGrouping(&p, groups, perGroup, u)
+	switch {
+	case p.isGrouped() && u == asExistence:
+		r.checkGrouping(&p, groups, nil, perGroup)
+	case p.isGrouped():
+		r.checkGrouping(&p, groups, p.columns, perGroup)
+	case q.Distinct == ast.DistinctDistinct && alone && len(q.OrderBy) > 0:
+		r.checkDistinct(&p)
 	}
 	p.keys = r.keysOf(&p, groups)
 	r.mergeRows(&p, perGroup)
@@ -175,8 +169,11 @@ func (r *rewriter) resultColumns(q *ast.SelectQuery, s *scope, u use) []field {
 		}
 		r.spend(len(f.name))
 		f.folded = fold(f.name)
+		if c.Alias != nil && !c.HasAs && postgresAlias.MatchString(r.query.SQL[c.Pos():c.End()]) {
+			r.refuse(c, "write a time as '2026-03-01', move it with datetime(t, '+1 day'), get an item with list->>0, or put AS before a name",
+				"in %s, %.40s would be the name of the column", r.show(c), c.Alias.Raw)
+		}
 		if c.Alias != nil {
-			r.checkAlias(c)
 			aliased = append(aliased, len(columns))
 		} else if u <= asTable {
 			r.unnamed = append(r.unnamed, unnamedColumn{c.Expr, f.name})
@@ -191,13 +188,6 @@ func (r *rewriter) resultColumns(q *ast.SelectQuery, s *scope, u use) []field {
 
 // postgresAlias matches what PostgreSQL reads as one value, and SQLite as a column with an alias.
 var postgresAlias = regexp.MustCompile(`(?i)\b(date|time|timestamp|interval)\s*'[-+]?\d[^']*'$|\S\[\d+]$`)
-
-func (r *rewriter) checkAlias(c *ast.ResultColumn) {
-	if !c.HasAs && postgresAlias.MatchString(r.query.SQL[c.Pos():c.End()]) {
-		r.refuse(c, "write a time as '2026-03-01', move it with datetime(t, '+1 day'), get an item with list->>0, or put AS before a name",
-			"in %s, %.40s would be the name of the column", r.show(c), c.Alias.Raw)
-	}
-}
 
 // isUnsortedMix reports whether a result column has numbers in several forms, and no collation for them.
 func (c *field) isUnsortedMix() bool {

@@ -111,24 +111,27 @@ func formatted(args []operand) value {
 
 // comparesAsTime reports whether a makes its comparison with b one of times. Text that reads as a
 // time does so too, since arguments over HTTP have no other type, but not against other text.
-func comparesAsTime(p purpose, a, b value) bool {
+func comparesAsTime(a, b value) bool {
 	if a.kind != timeKind {
 		return a.layout != noLayout && (b.kind == dynamicKind || b.layout != noLayout && !(a.constant && b.constant))
 	}
-	// Days in a column of text match as they are, so a join keeps its index.
-	isDayColumn := p == forEquality && b.kind == textKind && b.column && b.layout == noLayout && a.layout == dateLayout
-	return !isDayColumn && !b.isNumber() && b.kind != nullKind && b.kind != blobKind
+	return !areDays(b, a) && !b.isNumber() && b.kind != nullKind && b.kind != blobKind
+}
+
+// areDays reports whether a column of text is compared with a date, which needs no conversion.
+func areDays(column, date value) bool {
+	return column.kind == textKind && column.column && column.layout == noLayout && date.kind == timeKind && date.layout == dateLayout
 }
 
 // differInLayout reports whether two values are times that would compare wrongly as text.
-func differInLayout(p purpose, a, b value) bool {
-	return (comparesAsTime(p, a, b) || comparesAsTime(p, b, a)) && (a.layout != b.layout || a.layout == anyLayout)
+func differInLayout(a, b value) bool {
+	return (comparesAsTime(a, b) || comparesAsTime(b, a)) && (a.layout != b.layout || a.layout == anyLayout)
 }
 
 // anyDiffersInLayout compares the first operand with the others.
-func anyDiffersInLayout(p purpose, operands []*operand) bool {
+func anyDiffersInLayout(operands []*operand) bool {
 	return !slices.ContainsFunc(operands, func(o *operand) bool { return o.collated }) &&
-		slices.ContainsFunc(operands[1:], func(o *operand) bool { return differInLayout(p, operands[0].value, o.value) })
+		slices.ContainsFunc(operands[1:], func(o *operand) bool { return differInLayout(operands[0].value, o.value) })
 }
 
 // compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
@@ -210,8 +213,6 @@ func (r *rewriter) checkDifference(p purpose, difference ast.Node, v, other valu
 	}
 }
 
-const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
-
 // checkTime refuses what a time cannot be compared with.
 func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	r.checkDifference(p, time.node, time.value, other.value)
@@ -221,8 +222,11 @@ func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	}
 	hasTimesOfDay := time.layout != dateLayout && other.layout != dateLayout
 	switch {
+	case other.isNumber() && other.is(isTimePrefix) && p == forOrder: // a year
+		other.convert(toText, textKind)
+		other.constant = true
 	case other.isNumber():
-		r.timeWithNumber(p, time, other)
+		r.refuse(other.node, "put a time in quotes, as in '2026-03-01', or compare seconds with unixepoch(t)", "the time %s is compared with the number %s", r.show(time.node), r.show(other.node))
 	case time.clock == wallClock && other.clock == utcClock && hasTimesOfDay:
 		r.refuse(other.node, "use local() on both sides, or on neither", "the local time %s is compared with %s, which is in UTC", r.show(time.node), r.show(other.node))
 	case !other.constant || other.layout != noLayout || other.is(isEmpty):
@@ -230,16 +234,6 @@ func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	case other.is(isTimePrefix):
 		r.refuse(other.node, "compare with >= and <, or use strftime", "the time %s never equals %s, which is not a complete time", r.show(time.node), r.show(other.node))
 	default:
-		r.refuse(other.node, timeAdvice, "the time %s is compared with %s, which is not a valid time", r.show(time.node), r.show(other.node))
+		r.refuse(other.node, "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()", "the time %s is compared with %s, which is not a valid time", r.show(time.node), r.show(other.node))
 	}
-}
-
-func (r *rewriter) timeWithNumber(p purpose, time, number *operand) {
-	const advice = "put a time in quotes, as in '2026-03-01', or compare seconds with unixepoch(t)"
-	if isYear := number.is(isTimePrefix); !isYear || p != forOrder {
-		r.refuse(number.node, advice, "the time %s is compared with the number %s", r.show(time.node), r.show(number.node))
-		return
-	}
-	number.convert(toText, textKind)
-	number.constant = true
 }
