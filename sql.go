@@ -35,7 +35,7 @@ type SQLQuery struct {
 
 	Consistency Consistency
 
-	FailOnWarning bool `wire:"optional"` // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
+	FailOnWarning bool `wire:"optional"` // refuse an answer that would have a warning, with ErrProgram
 
 	// AllowIncomplete answers from what a view has, with a warning, where the query would fail because
 	// an event is missing from it.
@@ -85,11 +85,9 @@ type SQLResult struct {
 
 // SQLWarning is a part of a [SQLResult].
 //
-// Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
+// What a result lacks. Show it to the user.
 type SQLWarning struct {
-	// `failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision`,
-	// `statement` or `measurement`. The last never fails a query. Later releases may add kinds
-	Kind    SQLWarningKind `json:"kind"`
+	Kind    SQLWarningKind `json:"kind"`    // `partial_rows` or `incomplete`. Later releases may add kinds
 	Message string         `json:"message"` // The cause, and what to do
 }
 
@@ -98,20 +96,9 @@ type SQLWarningKind string
 
 // The kinds of warnings.
 const (
-	WarnIncomplete    SQLWarningKind = "incomplete"     // the query has AllowIncomplete, and would have failed without it
-	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
-	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
-	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key
-	WarnOutdatedView  SQLWarningKind = "outdated_view"  // an earlier release has folded a view's rows, and it is not yet built again
-	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
-	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
-	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
-	WarnMeasurement   SQLWarningKind = "measurement"    // the same, for a number that was not cast to decimal, and was computed from short ones
-	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
+	WarnPartialRows SQLWarningKind = "partial_rows" // rows of a view lack the beginning of a stream
+	WarnIncomplete  SQLWarningKind = "incomplete"   // an event is missing: with AllowIncomplete, or in a watch that has stopped before it
 )
-
-// Fails reports whether a warning makes a query with FailOnWarning fail. All do except [WarnMeasurement].
-func (w SQLWarning) Fails() bool { return w.Kind != WarnMeasurement }
 
 // ViewUsed names a view from which a query was answered.
 type ViewUsed struct {

@@ -72,7 +72,7 @@ type View struct {
 	Outdated     bool   `json:"outdated,omitzero" wire:"11.3"`      // The rows were built by an earlier release, and the node is rebuilding them
 	_            bool   `wire:"11.4,optional"`
 
-	// In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events
+	// The first stream whose events were truncated or have expired, if `partial` may not count all rows that lack such events
 	FirstTruncated string `json:"first_truncated,omitzero" wire:"14,optional"`
 
 	// The size on this node's disk, including earlier row versions, indexes and any version that is being built. It is not
@@ -154,8 +154,8 @@ type ViewGaps struct {
 
 	FirstKeyless string // names the first of these for people, as in "loan-1/1 @2 Returned"
 
-	// FirstTruncated is set for a view with a key if events were truncated or have expired. It is the
-	// stream of the earliest one. The rows that lack them are not known, so Partial may not count them.
+	// FirstTruncated is the stream of the earliest event that was truncated or has expired. It is set if
+	// the rows that lack such events are not known, so that Partial may not count them.
 	FirstTruncated string
 
 	Outdated bool // an earlier release has folded the rows, and they are not yet built again

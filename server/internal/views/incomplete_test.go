@@ -27,7 +27,7 @@ func wantOrFails(t *testing.T, db firn.Views, at firn.Point, cases [][2]string) 
 
 func TestFailedRowFailsWhatItCouldChange(t *testing.T) {
 	t.Parallel()
-	const bills = "view: bills\ncategory: bill\nindexes: [total, name]\nsearch: name\ncolumns: {total: integer, name: text, due: "
+	const bills = "view: bills\ncategory: bill\nindexes: [total, name, day]\nsearch: name\ncolumns: {total: integer, day: text, name: text, due: "
 	n := start(t)
 	n.define(bills + "time}")
 	n.define("view: notes\ncategory: note\ncolumns: {bill: text, author: text}")
@@ -66,6 +66,7 @@ func TestFailedRowFailsWhatItCouldChange(t *testing.T) {
 		{"SELECT sum(total) FROM bills WHERE _key GLOB '*3'", "[[10]]"},
 		{"SELECT _key FROM bills WHERE _key > 'bill-b2' ORDER BY _key LIMIT 5", `[["bill-c3"]]`},
 		{"SELECT count(*) FROM bills_history WHERE _key = 'bill-a1'", "[[2]]"},
+		{"SELECT count(*) FROM bills WHERE _key = 'bill-none' OR _key = 'bill-a1' AND day < datetime('2026-03-01')", "[[0]]"},
 		{"SELECT author FROM notes ORDER BY 1", `[["ann"],["bob"]]`},
 	}
 	db := n.dial()

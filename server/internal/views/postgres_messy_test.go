@@ -54,15 +54,19 @@ var messyGrammar = map[string][]string{
 		"SELECT <total> FROM <table> WHERE clean",
 		"SELECT id FROM <table> WHERE CASE WHEN clean THEN <test> END ORDER BY id",
 		"SELECT id FROM <table> WHERE clean AND <test> ORDER BY id",
+		"SELECT id FROM <table> WHERE «<test> AND clean¦CASE WHEN clean THEN <test> END» ORDER BY id",
+		"SELECT count(*)« + 0 * count(CAST(<field> AS <type>)) FILTER (WHERE pg_input_is_valid(<field>, '<type>'))¦» FROM <table>",
 	},
+	"field":  {"j->>'a'", "j->>'at'", "j->>'ok'", "s"},
+	"type":   {"decimal", "integer", "real", "numeric(6, 2)", "timestamp", "date", "boolean"},
 	"table":  {"messy", "(SELECT * FROM messy) m", "(SELECT m.* FROM messy m JOIN events e ON e.stream = m._key) m"},
 	"few":    {"0", "0", "1", "2"},
 	"column": {"n", "d", "s", "due"},
 	"value":  {"<number>", "<integer>", "<time>", "<truth>"},
-	"total":  {"sum(<number>)", "round(avg(<number>), 4)", "min(<number>)", "max(<time>)", "round(sum(n) / count(*), 4)", "sum(<loose>)", "sum(n)"},
+	"total":  {"sum(<number>)", "round(avg(<number>), 4)", "min(<number>)", "max(<time>)", "round(sum(n)«¦::numeric(40, 10)» / count(*), 4)", "sum(<loose>)", "sum(n)"},
 	"test": {
 		"<number> <compare> <number2>", "<loose> <order> 5", "<loose> BETWEEN 0 AND 20", "<time> <compare> <time2>",
-		"<looseTime> <order> due", "<truth>", "NOT <truth>", "<integer> IN (7, 0, <integer2>)",
+		"<looseTime> <order> due", "<truth>", "NOT <truth>", "«t¦t::timestamptz» <compare> due", "«j->>'ok'¦(j->>'ok')::boolean»", "<integer> IN (7, 0, <integer2>)",
 	},
 	"compare": {"=", "<>", "<", ">="},
 	"order":   {"<", ">="},
@@ -89,9 +93,10 @@ var messyGrammar = map[string][]string{
 }
 
 const (
-	messyView = `{view: messy, category: row, on: {Set: '$event.data + {j: $event.data}'},
-columns: {id: integer, clean: boolean, n: integer, d: decimal, due: time, s: text, j: json}}`
-	messyTable = `CREATE TABLE messy AS SELECT stream AS _key, r.*, data AS j
+	messyView = `{view: messy, category: row, on: {Set: '$event.data + {j: $event.data, t: ($event.data.at | strings // null)}'},
+columns: {id: integer, clean: boolean, n: integer, d: decimal, due: time, s: text, t: text, j: json}}`
+	messyTable = `CREATE TABLE messy AS SELECT stream AS _key, r.*, data AS j,
+CASE jsonb_typeof(data->'at') WHEN 'string' THEN data->>'at' END AS t
 FROM events, jsonb_to_record(data) AS r(id integer, clean boolean, n bigint, d numeric, due timestamptz, s text)`
 	messyRows = 150
 )

@@ -115,6 +115,12 @@ func describe(sql string, err error) string {
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}
+	if name, found := strings.CutPrefix(messageOf(err), "no such function: "); found {
+		return text + spellingAdvice(name+"(")
+	}
+	if detail != nil && detail.SQL() != "" { // it is about the text, and not about a value
+		text += spellingAdvice(sql)
+	}
 	return text
 }
 
@@ -153,7 +159,8 @@ func (r *run) errNoTable(name string) error {
 	case isHistory && !l.Shown().History:
 		return firn.Errorf(firn.ErrNotFound, "the view %s keeps no history; define it with history: true", view)
 	}
-	return errNoView(r.catalog, r.who, "table", name, r.builtInTables()...)
+	err := errNoView(r.catalog, r.who, "table", name, r.builtInTables()...)
+	return firn.Errorf(firn.ErrNotFound, "%v%s", err, spellingAdvice(r.SQL)) // as for unnest(x)
 }
 
 func errNoView(c *schema.Catalog, who Caller, noun, name string, others ...string) error {

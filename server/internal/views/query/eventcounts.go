@@ -13,7 +13,7 @@ import (
 
 // For a SELECT that only counts, one row of the table events stands for many events. It is like
 // the first of them in all that the SELECT can see, and comes where that one would. So conditions,
-// groups and warnings need no code of their own, and a plain read with weights of 1 is always right.
+// groups and errors need no code of their own, and a plain read with weights of 1 is always right.
 
 var eventCounting = &sqlrewrite.Counting{
 	Weight: schema.TablePrefix + "weight", Shared: []string{"category", "type"}, Bounded: []string{"position", "time"},

@@ -50,7 +50,7 @@ func (r *run) readAsStored(e *firn.Event) error {
 	cause := fmt.Sprintf("revision %d of %s (position %d): %.300s", e.Revision, e.Stream, e.Position, e.Fault.Message)
 	if r.AllowIncomplete {
 		r.upcastWarned = true
-		r.warn(firn.SQLWarning{Kind: firn.WarnIncomplete, Message: "events that could not be upcast are read as stored, such as " + cause})
+		r.warnings = append(r.warnings, firn.SQLWarning{Kind: firn.WarnIncomplete, Message: "events that could not be upcast are read as stored, such as " + cause})
 		return nil
 	}
 	err := firn.Errorf(firn.ErrProgram, "the query needs %s; correct the upcaster, leave such events out with WHERE fault IS NULL, or look at them with WHERE fault IS NOT NULL", cause)

@@ -70,7 +70,6 @@ type run struct {
 	compiled  bool
 	events    bool
 	clock     bool
-	unchecked bool // it runs as the user wrote it
 	decimals  bool // it reads a decimal column
 	places    int  // the most that those have
 
@@ -255,7 +254,7 @@ func (x *Executor) awaitViews(ctx context.Context, r *run) error {
 
 // answer runs the statement in the reader's snapshot.
 func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
-	r.functions = sqlfunc.Statement{Now: r.now, Clock: r.asked, Warn: r.warn}
+	r.functions = sqlfunc.Statement{Now: r.now, Clock: r.asked}
 	if r.words == shortScan {
 		r.functions.BeforeMatch = r.countMatch
 	}
@@ -279,9 +278,6 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		err = r.bind(stmt)
 	}
 	if err == nil {
-		for _, w := range r.rewritten.Warnings {
-			r.warn(w)
-		}
 		r.store = e.Sight(now)
 		r.findAbsentFields()
 		result, err = r.collect(stmt)
@@ -293,9 +289,6 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	if err = cmp.Or(r.functions.Err(), err); err != nil {
 		return result, err
 	}
-	if err := r.checkTextOrder(reader); err != nil {
-		return result, err
-	}
 	if err := r.checkAbsentFields(); err != nil {
 		return result, err
 	}
@@ -304,8 +297,10 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	if result.Views, err = r.viewsUsed(reader); err != nil {
 		return result, err
 	}
-	result.Warnings, err = r.finalWarnings()
-	return result, err
+	if result.Warnings = r.warnings; r.FailOnWarning && r.warnings != nil {
+		return result, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", r.warnings[0].Message)
+	}
+	return result, nil
 }
 
 // choosePosition sets the one position at which all tables are read. It reports whether that is in

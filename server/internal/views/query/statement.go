@@ -81,7 +81,7 @@ func (r *run) prepare(reader *reader) (*sqlite3.Stmt, error) {
 		if err == nil && r.rewritten.Reusable {
 			return stmt, nil
 		}
-		r.finish(stmt) // errors and warnings must quote the user's text
+		r.finish(stmt) // errors must quote the user's text
 		*r = before
 	}
 	return r.prepareCached(reader)
@@ -152,9 +152,6 @@ func (r *run) defineTables(reader *reader) error {
 		}
 	}
 	for name, selects := range wanted {
-		if r.unchecked && selects != "" {
-			selects = r.withReals(name, selects)
-		}
 		if err := reader.define(name, selects); err != nil {
 			return err
 		}

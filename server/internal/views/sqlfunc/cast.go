@@ -145,13 +145,13 @@ func (s *Statement) isValid(v sqlite3.Value, t CastType) (ok bool) {
 	switch n, isNumber := s.read(v); {
 	case t.Type == firn.TimeColumn:
 		_, ok = StoredTime(text)
+		return ok && v.Type() == sqlite3.TEXT
 	case t.Type == firn.JSONColumn:
 		ok = json.Valid([]byte(text))
 	case t.Type == firn.RealColumn:
 		_, ok = parseReal([]byte(text))
 	case t.Type == firn.BooleanColumn:
-		_, ok = ParseTruth(text)
-		return ok || isNumber
+		_, ok = truthIn(v)
 	case t.Type == firn.IntegerColumn && isNumber:
 		_, ok = n.truncated()
 	case t.Type == firn.DecimalColumn && isNumber:

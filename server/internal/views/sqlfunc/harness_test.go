@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"github.com/firndb/firn"
 )
 
 const seed = 1
@@ -21,7 +19,6 @@ type database struct {
 	*sqlite3.Conn
 	t         testing.TB
 	statement Statement
-	warnings  string // of the last statement
 }
 
 func builtin(t testing.TB) *database {
@@ -43,7 +40,10 @@ func replaced(t testing.TB) *database {
 	}
 	// In a node, package sqlrewrite puts these in.
 	err := errors.Join(
-		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) { likeCall(&db.statement, ctx, args) }),
+		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) {
+			likeCall(&db.statement, ctx, args)
+			db.statement.report(ctx)
+		}),
 		db.CreateWindowFunction("avg", 1, 0, func() sqlite3.AggregateFunction { return &average{sum{calculator: calculator{&db.statement, Real}}} }),
 	)
 	if err != nil {
@@ -54,8 +54,7 @@ func replaced(t testing.TB) *database {
 
 // eval returns the values of a SELECT, which is given without that word, or else its error.
 func (db *database) eval(sql string) string {
-	db.warnings = ""
-	db.statement = Statement{Warn: func(w firn.SQLWarning) { db.warnings += w.Message + "\n" }}
+	db.statement = Statement{}
 	stmt, _, err := db.Prepare("SELECT " + sql)
 	if err != nil {
 		return err.Error()
@@ -90,19 +89,10 @@ func literal(v sqlite3.Value) string {
 
 func realLiteral(f float64) string { return WithPlaces(fmt.Sprint(number{float: f + 0}), 1) }
 
-// want expects values without a warning.
 func (db *database) want(sql, values string) {
 	db.t.Helper()
-	if got := db.eval(sql); got != values || db.warnings != "" {
-		db.t.Errorf("%.300s\n got %.300s %s\nwant %.300s", sql, got, db.warnings, values)
-	}
-}
-
-// warns expects values with one warning.
-func (db *database) warns(sql, values, warning string) {
-	db.t.Helper()
-	if got := db.eval(sql); got != values || !strings.Contains(db.warnings, warning) || strings.Count(db.warnings, "\n") != 1 {
-		db.t.Errorf("%s\n got %s %s\nwant %s %s", sql, got, db.warnings, values, warning)
+	if got := db.eval(sql); got != values {
+		db.t.Errorf("%.300s\n got %.300s\nwant %.300s", sql, got, values)
 	}
 }
 

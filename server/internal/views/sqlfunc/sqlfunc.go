@@ -1,8 +1,8 @@
 // Package sqlfunc has the functions and collations that Firn adds to SQLite, or replaces in it.
 //
 // SQLite computes in binary, knows the case of ASCII only, and answers 0 or NULL for a value that
-// it does not understand. These functions give the answer that PostgreSQL gives, or else a warning
-// or an error. They decide by values; package sqlrewrite decides what follows from the statement.
+// it does not understand. These functions give the answer that PostgreSQL gives, or else an
+// error. They decide by values; package sqlrewrite decides what follows from the statement.
 //
 // A query cannot be halted inside a function of this package, so each takes linear time between two
 // calls of SQLite. Such a call panics once the query is halted, so no lock is held during one. The
@@ -137,10 +137,10 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		c.CreateCollation(ByNumber, numbersFirst(bytes.Compare)),
 		c.CreateCollation(Instant, numbersFirst(CompareInstants)),
 
-		create(JSONValue, 1, jsonValue),
+		create(JSONValue, anyNumber, jsonValue),
 		create(JSONText, 1, jsonText),
 		create(JSONReal, 1, jsonReal),
-		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, 1, jsonExtract),
+		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, anyNumber, jsonExtract),
 		createWith(keepsJSON, ToJSON, 1, toJSON),
 		create(Items, 2, items),
 		createWith(keepsJSON, Item, 1, item),
@@ -153,35 +153,32 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(ToInteger, 1, toInteger(true)),
 		create(ToWhole, 1, toInteger(false)),
 		create(ToNumber, 1, toNumber),
-		create(TryNumber, 1, convertToNumber(nil)),
-		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
+		create(TryNumber, 1, tryNumber),
 		create(ToTruth, 1, convertToTruth),
-		create(TryBoolean, 1, convertToBoolean(nil)),
-		create(CastTime, 1, convertToTime(StoredTime, usedAsTime)),
-		create(ToTime, 1, convertToTime(storedIfISO, usedAsTime)),
-		create(TryTime, 1, convertToTime(storedIfISO, nil)),
+		create(TryBoolean, 1, tryBoolean),
+		create(CastTime, 1, convertToTime(StoredTime, func(string) bool { return false })),
+		create(ToTime, 1, convertToTime(storedIfISO, isPartOfTime)),
+		create(OrderTime, 1, convertToTime(storedIfISO, sortsBesideTimes)),
+		create(TryTime, 1, convertToTime(storedIfISO, func(string) bool { return true })),
 		create(LikeDatetime, 1, shortenTime(".000000")),
 		create(LikeDate, 1, shortenTime("T00:00:00.000000")),
-		create(Compare, 2, compareUntyped(true)),
-		create(Differ, 2, compareUntyped(false)),
-		create(Between, 3, between),
+		create(Compare, 3, compareUntyped),
+		create(Differ, 2, compareUntyped),
+		create(Between, 4, between),
 		create(BooleanText, 1, booleanText),
 		create(LikeTime, 1, likeTime),
 		create(SubDays, 2, subtractDays),
-		create(TextBefore, 1, dayBound(-2, "")),
-		create(TextAfter, 1, dayBound(2, "\xff")),
-		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
-		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
-		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
+		create(TextBefore, 2, dayBound(-2, "")),
+		create(TextAfter, 2, dayBound(2, "\xff")),
+		create(CheckOrder, 2, checkOrder),
+		create(Refuse, 2, refuse),
 
 		create("now", 0, now),
 		create("date", anyNumber, date),
-		create("time", anyNumber, timeAsText(reading.appendTime)),
+		create("time", anyNumber, timeOfDay),
 		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
 		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),
 		create(FractionDatetime, anyNumber, timeAsText(reading.appendWithFraction)),
-		create(EquatedDatetime, anyNumber, equatedDatetime),
-		create(SameSecond, 2, sameSecond),
 		create("julianday", anyNumber, julianday),
 		create("unixepoch", anyNumber, unixepoch),
 		create("strftime", anyNumber, strftime),

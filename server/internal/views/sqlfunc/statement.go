@@ -2,7 +2,6 @@ package sqlfunc
 
 import (
 	"fmt"
-	"slices"
 	"time"
 	"unsafe"
 
@@ -13,9 +12,8 @@ import (
 
 // Statement is what the functions share during one run of a statement.
 type Statement struct {
-	Now   time.Time             // the result of now()
-	Clock time.Time             // 'now' in date functions; zero: the machine's clock at its first use
-	Warn  func(firn.SQLWarning) // nil: nobody listens
+	Now   time.Time // the result of now()
+	Clock time.Time // 'now' in date functions; zero: the machine's clock at its first use
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
@@ -23,9 +21,7 @@ type Statement struct {
 
 	failure error // see [Statement.Err]
 
-	warned       []*cause
-	sorted       map[int64]*sortedValues // by their place in the statement
-	seconds      map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
+	places       []seenValues // by their number in the statement
 	modifiers    memo[modifier]
 	zones        memo[*time.Location]
 	fixedOptions memo[[]string]
@@ -50,29 +46,6 @@ func (s *Statement) fail(format string, args ...any) {
 func (s *Statement) report(ctx sqlite3.Context) {
 	if s.failure != nil {
 		ctx.ResultError(s.failure)
-	}
-}
-
-// cause is a reason for a warning. Every row may have it, so only the first is reported.
-type cause struct {
-	kind   firn.SQLWarningKind
-	format string
-}
-
-// isNew reports whether a warning would be reported. Asking saves the cost of its arguments.
-func (s *Statement) isNew(c *cause) bool { return s.Warn != nil && !slices.Contains(s.warned, c) }
-
-func (s *Statement) warn(c *cause, args ...any) {
-	if s.isNew(c) {
-		s.warned = append(s.warned, c)
-		s.Warn(firn.SQLWarning{Kind: c.kind, Message: fmt.Sprintf(c.format, args...)})
-	}
-}
-
-// warnOf warns with a message that names one value.
-func (s *Statement) warnOf(c *cause, v sqlite3.Value) {
-	if s.isNew(c) {
-		s.warn(c, shown(v))
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -13,16 +12,12 @@ var exactOperators = map[ast.Operator]string{
 	ast.OpAdd: sqlfunc.Add, ast.OpSub: sqlfunc.Sub, ast.OpMul: sqlfunc.Mul, ast.OpDiv: sqlfunc.Div, ast.OpMod: sqlfunc.Mod,
 }
 
-const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, or unixepoch(a) - unixepoch(b) for the seconds between two"
+const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, unixepoch(a) - unixepoch(b) for the seconds between two, or strftime('%Y', t) for the year"
 
 // arithmetic makes an operation exact.
 func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
-	if x.kind == timeKind || y.kind == timeKind {
-		r.timeInArithmetic(e, x, y)
-		r.plain(e.X, x)
-		r.plain(e.Y, y)
-		return value{kind: numberKind}
-	}
+	r.checkNoTime(e.X, x)
+	r.checkNoTime(e.Y, y)
 	result := either(x.asNumber(), y.asNumber())
 	result.float, result.real = x.float || y.float, x.real || y.real
 	if multipliesFractions := e.Op == ast.OpMul && !x.isInteger() && !y.isInteger(); multipliesFractions || e.Op == ast.OpDiv {
@@ -85,23 +80,11 @@ func cannotFail(op ast.Operator, y value) bool {
 	return (op == ast.OpDiv || op == ast.OpMod) && y.kind == integerKind && y.constant && !y.is(isEmpty|isMinusOne)
 }
 
-// timeInArithmetic reports an operation in which SQLite takes a time for its year. That is a known
-// way to get a year or an age, but now() - 3600 cannot be right.
-func (r *rewriter) timeInArithmetic(e *ast.BinaryExpr, x, y value) {
-	time, other, node := x, y, e.X
-	if x.kind != timeKind {
-		time, other, node = y, x, e.Y
+// checkNoTime refuses a time where a number is needed. SQLite would take its year.
+func (r *rewriter) checkNoTime(n ast.Node, v value) {
+	if v.kind == timeKind {
+		r.refuse(n, timeArithmeticAdvice, "the time %s is used as a number", r.show(n))
 	}
-	isAge := e.Op == ast.OpSub && y.kind == timeKind && (x.kind != timeKind || x.layout == dateLayout)
-	if isAge || time.loose || other.is(isEmpty) {
-		r.warnYear(node)
-		return
-	}
-	r.refuse(e, timeArithmeticAdvice, "%s computes with the time %s, which is not a number", r.show(e), r.show(node))
-}
-
-func (r *rewriter) warnYear(time ast.Node) {
-	r.warn(firn.WarnType, "the time %s is used as a number, so only its year counts; %s", r.show(time), timeArithmeticAdvice)
 }
 
 // asNumber returns the value as arithmetic sees it.
@@ -161,9 +144,8 @@ func (v value) mayBeText() bool {
 
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
 func (r *rewriter) wantNumber(o operand) value {
+	r.checkNoTime(o.node, o.value)
 	switch {
-	case o.kind == timeKind:
-		r.warnYear(o.node)
 	case o.is(isDigits) && !o.is(isLong):
 	case !o.isNumber() && o.kind != nullKind:
 		r.wrap(o.node, call(sqlfunc.ToNumber))

@@ -56,11 +56,11 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 			t.hasSubquery = true
 			return false
 		case f == nil || f.source == nil:
-			if r.mayFail(n) {
+			if r.parsed[n] || r.mayFail(n) {
 				computedUntil = max(computedUntil, n.End())
 			}
 			return true
-		case n.Pos() < computedUntil || f.computes:
+		case n.Pos() < computedUntil || f.computes || r.parsed[n] && !f.indexed:
 			t.column, t.isIndexed = r.query.SQL[n.Pos():n.End()], f.indexed
 		case f.indexed || f.hidden || f.source.counting != nil && f.kind != jsonKind:
 			t.isFixed = true

@@ -25,6 +25,7 @@ const (
 	isEmpty        content = 1 << iota // '' or 0
 	isNumeral                          // '-9.50'
 	isDigits                           // '007'
+	isLikeNumber                       // '1,250.00'
 	isTruth                            // 'true' or 'yes'
 	isJSONBoolean                      // 'true' or 'false'
 	isTimePrefix                       // '2026-03', or the number 2026
@@ -33,8 +34,6 @@ const (
 	isPlainPattern                     // for which SQLite's LIKE is right
 	isList                             // '[1, 2]'
 	isSubsec                           // the modifier that adds a fraction to seconds
-	hasSpace                           // a time with a space for its T
-	hasOffset                          // a time that is not in UTC
 	isWhole                            // a decimal that is bound as an integer
 	isMinusOne                         // the divisor with which an integer can overflow
 	isLong                             // as a number, neither an integer nor a real holds it
@@ -72,6 +71,7 @@ func textConstant(text string) value {
 		isLong.when(sqlfunc.IsLong([]byte(text))) |
 		isDifference.when(len(text) == len("+0000-00-02 00:00:00.000") && (text[0] == '+' || text[0] == '-')) |
 		isDigits.when(strings.Trim(text, digits) == "") |
+		isLikeNumber.when(strings.Trim(text, digits+",.' -") == "") |
 		isTruth.when(truth) |
 		isJSONBoolean.when(text == "true" || text == "false") |
 		isPlainPattern.when(sqlfunc.IsPlainPattern(text)) |
@@ -81,11 +81,6 @@ func textConstant(text string) value {
 		isJSON.when(strings.ContainsAny(text[:1], `"[{`) || text == "null") |
 		isList.when(text[0] == '[' && json.Valid([]byte(text)))
 	v.layout, v.clock = layoutOf(text)
-	if v.layout == anyLayout {
-		clock := text[len(time.DateOnly):]
-		offset := strings.IndexAny(clock, "+-")
-		v.content |= hasSpace.when(clock[0] == ' ') | hasOffset.when(offset >= 0 && strings.Trim(clock[offset+1:], "0:") != "")
-	}
 	return v
 }
 
@@ -257,7 +252,7 @@ func (r *rewriter) textArguments() map[int]bool {
 	var innermost findings
 	for _, p := range r.parameters {
 		if numbers[p.Number] && !asText[p] {
-			innermost.wrap(p, call(sqlfunc.ToBoolean)) // which also reads numbers
+			innermost.wrap(p, call(sqlfunc.TryBoolean)) // which also reads numbers
 		}
 	}
 	r.edits = append(innermost.edits, r.edits...)

@@ -1,6 +1,9 @@
 package sqlrewrite
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
@@ -99,6 +102,7 @@ func (r *rewriter) condition(e ast.Expr, s *scope) { r.wantTruth(e, r.expr(e, s)
 func (r *rewriter) wantTruth(e ast.Node, v value) {
 	if v.mayBeText() {
 		r.wrap(e, call(sqlfunc.ToTruth))
+		r.parsed[e] = true
 	} else {
 		r.plain(e, v)
 	}
@@ -199,19 +203,22 @@ func isValueLiteral(e ast.Expr) bool {
 	return false
 }
 
-// or drops the warnings of a filter that is switched off, as in ?1 = 'all' OR n = ?1.
+// or accepts any argument in a filter that is switched off, as in n = ?1 OR ?1 = 'all'. If the switch
+// comes first, SQLite does so by itself.
 func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 	r.alternatives++
 	defer func() { r.alternatives-- }()
-	before, result := len(r.warnings), truthValue
-	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
+	result := truthValue
+	for i, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
 		r.wantTruth(o.node, o.value)
-		if o.is(isAlwaysTrue) || r.matchesArgument(o.node) {
-			result.content = isAlwaysTrue
+		if !o.is(isAlwaysTrue) && !r.matchesArgument(o.node) {
+			continue
 		}
-	}
-	if result.is(isAlwaysTrue) && len(r.warnings) > before {
-		r.warnings, r.readsArgument = r.warnings[:before], true
+		mayFail := r.readsArgument || strings.Contains(r.query.SQL[e.X.Pos():e.X.End()], "(") // else it is better cached
+		if result.content = isAlwaysTrue; i > 0 && mayFail {
+			r.wrap(e, wrapper{"(1 OR ", ")"})
+			r.readsArgument = true
+		}
 	}
 	return result
 }
@@ -228,11 +235,16 @@ func (r *rewriter) matchesArgument(condition ast.Node) bool {
 		}
 		return r.arguments[p.Number].isNumber() && ArgumentText(r.argument(p)) == r.query.SQL[y.Pos():y.End()]
 	}
+	if e, ok := condition.(*ast.InExpr); ok {
+		return !e.Not && slices.ContainsFunc(e.List, func(item ast.Expr) bool { return matches(e.X, item) })
+	}
 	e, ok := condition.(*ast.BinaryExpr)
 	return ok && e.Op == ast.OpEq && (matches(e.X, e.Y) || matches(e.Y, e.X))
 }
 
 func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {
+	r.alternatives++
+	defer func() { r.alternatives-- }()
 	var compared []row
 	if e.Operand != nil {
 		compared = append(compared, r.row(e.Operand, s))

@@ -45,7 +45,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 			}
 		}
 		if ref.On != nil {
-			s.conditions = append(s.conditions, ref.On)
+			s.conditions, s.joins = append(s.conditions, ref.On), append(s.joins, ref)
 		}
 		for _, name := range joinColumns(ref, right) {
 			if a, b := r.findColumn(left, "", name), r.findColumn(right, "", name); a != nil && b != nil {
@@ -156,10 +156,8 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	case needsInstant && !left.source.ref.HasArgs:
 		r.convertSource(left, byInstant)
 		left.instant = true
-	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
-		r.warn(firn.WarnType, "the column %.64s has a different type on each side of the join, so equal values may not match; join with ON", left.name)
-	case mayRound(left.value, right.value) || mayRound(right.value, left.value):
-		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
+	case needsInstant || mayMiss(left.value, right.value) || mayMiss(right.value, left.value):
+		r.refuse(right.source.ref, "join with ON", "the column %.64s has a different type on each side of the join", left.name)
 	}
 	areKeys := left.form == keyForm && right.form == keyForm
 	if areKeys {
@@ -186,7 +184,7 @@ func (r *rewriter) joinByValue(c, other *field) {
 	case c.form == itemForm:
 		r.wanted[c.source.ref], c.form = someDigits, nativeForm
 	case c.kept || c.eitherSide:
-		panic(errTooComplex)
+		r.refuse(c.source.ref, "join with ON", "USING cannot compare the numbers of the column %.64s exactly in this join", c.name)
 	default:
 		r.convertSource(c, w)
 		c.form = longForm
@@ -196,12 +194,10 @@ func (r *rewriter) joinByValue(c, other *field) {
 	}
 }
 
-func neverEqual(number, text value) bool {
-	return number.isNumber() && text.kind == textKind && !number.affinity && !text.affinity
+// mayMiss reports whether SQLite would compare a number with text unconverted, or round the text for it.
+func mayMiss(number, text value) bool {
+	return text.kind == textKind && (number.kind == decimalKind || number.isNumber() && !number.affinity && !text.affinity)
 }
-
-// mayRound reports whether SQLite would convert text for a comparison with an amount, unchecked.
-func mayRound(number, text value) bool { return number.kind == decimalKind && text.kind == textKind }
 
 // convertSource puts a table into a subquery in which one column is converted.
 func (r *rewriter) convertSource(column *field, w wrapper) {

@@ -137,8 +137,6 @@ class SqlTest {
       pay("live-1", 5);
       pay("live-1", 6);
       assertThat(results.next().single().getInt("amount")).isEqualTo(6);
-      pay("live-1", "much");
-      assertThat(results.next().single().getInt("amount")).isEqualTo(6);
     }
     assertThat(warnings).hasSize(1);
   }
