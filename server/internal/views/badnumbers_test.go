@@ -48,7 +48,7 @@ func TestBadNumbers(t *testing.T) {
 
 	for typ, want := range map[string]string{
 		"decimal": "1110000", "numeric(3, 1)": "1100000", "integer": "1100000", "double precision": "1110000",
-		"timestamp": "0000100", "date": "0000100", "boolean": "1110010", "json": "1111000", "text": "1111111",
+		"timestamp": "0000100", "date": "0000100", "boolean": "1010010", "json": "1111000", "text": "1111111",
 	} {
 		n.want(`SELECT group_concat(pg_input_is_valid(value, ?), '') FROM json_each('[1, "2.5", 1e30, 1e400, "2026-03-01", "yes", "", null]')`, fmt.Sprintf("[[%q]]", want), typ)
 	}

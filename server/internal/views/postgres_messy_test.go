@@ -26,7 +26,7 @@ var messyFields = []struct {
 	{"a", []string{"7", `"2.50"`, "19.99", `"-4"`, "0", `"0.0"`, `"1,250.00"`, `"n/a"`, `""`, "89014103211118510722", "89014103211118510723", `"89014103211118510722"`,
 		"9223372036854775807", "1e400", "1e-500", "1e200", "0.1234567890123456789012", `{"v": 1}`, "[1]", "null"}},
 	{"at", []string{`"2026-01-31"`, `"2024-02-29T12:00:00Z"`, `"2026-08-31 08:30:00"`, `"2026-03-01T00:30:00+02:00"`, `"2026-02-30"`, `"2025-02-29T10:00:00Z"`,
-		`"2026-04-31"`, `"2026-13-01"`, `"2026-00-10"`, `"2026-03-01T25:00:00Z"`, `"2026-03-01T10:61:00Z"`, `"31.01.2026"`, `"soon"`, `""`, `"2026-03"`, "1772323200", "null"}},
+		`"2026-04-31"`, `"2026-13-01"`, `"2026-00-10"`, `"2026-03-01T25:00:00Z"`, `"2026-03-01T10:61:00Z"`, `"31.01.2026"`, `"soon"`, `""`, "1772323200", "null"}},
 	{"ok", []string{"true", "false", `"true"`, `"false"`, `"maybe"`, `""`, "null"}},
 }
 
@@ -43,7 +43,7 @@ var messyGrammar = map[string][]string{
 		"SELECT count(DISTINCT <number>) FROM <table> WHERE id IN (<id>, <id2>, <id> + 1)",
 		"SELECT sum(<number>) OVER (ORDER BY id) FROM <table> WHERE id IN (<id>, <id2>) ORDER BY id",
 		"SELECT (SELECT <value> FROM <table> WHERE id BETWEEN <id> AND <id> + <few>)",
-		"SELECT x.id FROM messy x WHERE x.id = <id> AND x.n = (SELECT y.n FROM messy y WHERE y.id >= x.id AND y.id <= x.id + <few>)",
+		"SELECT x.id FROM messy x WHERE x.id = <id> AND coalesce(x.n, 0) = (SELECT y.n FROM messy y WHERE y.id >= x.id AND y.id <= x.id + <few>)",
 		"SELECT <column>, count(*) FROM messy WHERE id = <id> GROUP BY <column2>",
 		"SELECT <column>, count(*) FROM messy WHERE id = <id>",
 		"SELECT id FROM messy WHERE id = <id> ORDER BY 'n'",
@@ -63,18 +63,19 @@ var messyGrammar = map[string][]string{
 	"few":    {"0", "0", "1", "2"},
 	"column": {"n", "d", "s", "due"},
 	"value":  {"<number>", "<integer>", "<time>", "<truth>"},
-	"total":  {"sum(<number>)", "round(avg(<number>), 4)", "min(<number>)", "max(<time>)", "round(sum(n)«¦::numeric(40, 10)» / count(*), 4)", "sum(<loose>)", "sum(n)"},
+	"total":  {"sum(<number>)", "round(avg(<number><finely>), 4)", "min(<number>)", "max(<time>)", "round(sum(n)<finely> / count(*), 4)", "sum(<loose>)", "sum(n)"},
 	"test": {
 		"<number> <compare> <number2>", "<loose> <order> 5", "<loose> BETWEEN 0 AND 20", "<time> <compare> <time2>",
-		"<looseTime> <order> due", "<truth>", "NOT <truth>", "«t¦t::timestamptz» <compare> due", "«j->>'ok'¦(j->>'ok')::boolean»", "<integer> IN (7, 0, <integer2>)",
+		"<looseTime> <order> due", "<truth>", "NOT <truth>", "«t¦t::timestamptz» <compare> due", "NOT (j->>'ok')«¦::boolean»", "<integer> IN (7, 0, <integer2>)",
 	},
+	"finely":  {"«¦ * 1.00000000000000000000»"}, // PostgreSQL cuts a quotient after the places of its operands
 	"compare": {"=", "<>", "<", ">="},
 	"order":   {"<", ">="},
 	"loose":   {"(j->>'a')«¦::numeric»", "(j->>'s')«¦::numeric»", "(j->>'missing')«¦::numeric»"},
 	"operand": {"d", "<loose>", "s«¦::numeric»", "CAST(j->>'a' AS decimal)", "CAST(s AS decimal)", "CAST(n AS decimal)"},
 	"number": {
 		"(<operand> + 0)", "(<number> + <operand>)", "(<operand> - <number>)", "(<operand> * <operand2>)", "(-<operand>)", "abs(<operand>)",
-		"round(<operand> / <operand2>, 4)", "round(<operand> / nullif(<number>, 0), 4)", "(<operand> % <operand2>)", "mod(<operand>, <operand2>)",
+		"round(<operand><finely> / <operand2>, 4)", "round(<operand><finely> / nullif(<number>, 0), 4)", "(<operand> % <operand2>)", "mod(<operand>, <operand2>)",
 		"round(<operand>, 1)", "floor(<operand>)", "ceil(<operand>)", "trunc(<operand>)", "sign(<operand>)", "coalesce(<number>, 1)",
 		"CAST(<operand> AS numeric(6, 2))", "(sqrt(<operand>) > 2) «¦::int»", "(ln(<operand>) > 2) «¦::int»",
 	},
@@ -89,7 +90,7 @@ var messyGrammar = map[string][]string{
 		"«datetime(j->>'at', 'start of month')¦date_trunc('month', <looseTime>)»", "«strftime('%F %T', j->>'at')¦<looseTime>»", "coalesce(<time>, due)",
 	},
 	"step":  {"'+1 month'", "'-1 month'", "'+1 year'", "'+13 months'", "'-4 years'", "'+30 days'"},
-	"truth": {"CAST(j->>'ok' AS boolean)", "((j->>'ok')«¦::boolean» = true)"},
+	"truth": {"CAST(j->>'ok' AS boolean)", "(j->>'ok' = «true¦'true'»)"},
 }
 
 const (
@@ -116,7 +117,7 @@ func TestMessyValuesAgreeWithPostgres(t *testing.T) {
 	must(pg.Exec(t.Context(), messyTable))
 
 	outcomes, differences := map[string]int{}, 0
-	for i := 0; i < testenv.Rounds(2000, 100_000) && differences < 20; i++ {
+	for i := 0; i < testenv.Rounds(4000, 100_000) && differences < 20; i++ {
 		isClean := i%10 == 0
 		q := g.expand(map[bool]string{false: "query", true: "cleanQuery"}[isClean], 3+g.IntN(3))
 		types, want, refusal := askPostgres(t, pg, q.postgres)

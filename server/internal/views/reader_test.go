@@ -31,6 +31,7 @@ const (
 
 	// large begins a statement with the table big, whose x is a text of four million digits.
 	large = `WITH big(x) AS MATERIALIZED (SELECT printf('%.*c', 4000000, '1')) `
+	zeros = `WITH big(x) AS MATERIALIZED (SELECT printf('%.*c', 4000000, '0')) `
 )
 
 func repeated(text, between string, n int) string {
@@ -63,7 +64,7 @@ func TestTimeLimit(t *testing.T) {
 		`SELECT count(*) FROM sales, generate_series(1, 1e15), events`,
 
 		// These have no loop that SQLite could interrupt.
-		large + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales, events`,
+		zeros + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales, events`,
 		large + `SELECT ` + repeated("length(upper(x))", ",", 400) + `, ` + repeated("x LIKE '%"+strings.Repeat("1", 200)+"2'", " OR ", 100) + ` FROM big`,
 		large + `SELECT ` + repeated("x GLOB '*["+strings.Repeat("2", 100)+"1]"+strings.Repeat("?", 100)+"2'", ",", 100) + ` FROM big`,
 		`WITH j(x) AS MATERIALIZED (SELECT '[' || replace(printf('%.*c', 2000000, '1'), '1', '1,') || '1]') SELECT ` +
@@ -97,7 +98,7 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 	for i := range min(runtime.GOMAXPROCS(0), query.RunningMax-1) {
 		sql := endless
 		if i%2 == 0 {
-			sql = large + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales`
+			sql = zeros + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales`
 		}
 		slow.Go(func() {
 			if _, err := n.views.SQL(ctx, firn.SQLQuery{SQL: sql}); !errors.Is(err, context.Canceled) {

@@ -2570,10 +2570,10 @@ components:
         checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
     SQLWarning:
       type: object
-      description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
+      description: What a result lacks. Show it to the user.
       required: [kind, message]
       properties:
-        kind: {type: string, description: '`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision`, `statement` or `measurement`. The last never fails a query. Later releases may add kinds'}
+        kind: {type: string, description: '`partial_rows` or `incomplete`. Later releases may add kinds'}
         message: {type: string, description: 'The cause, and what to do'}
     Sample:
       type: object
@@ -2938,7 +2938,7 @@ components:
         keyless: {type: integer, description: 'Events that have a rule but no key, and so are in no row'}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
-        first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
+        first_truncated: {type: string, description: 'The first stream whose events were truncated or have expired, if `partial` may not count all rows that lack such events'}
         bytes: {type: integer, description: 'The size on this node''s disk, including earlier row versions, indexes and any version that is being built. It is not set until the node has begun to build the view'}
         retention: {type: string, description: 'How long the view keeps earlier row versions, such as `12h0m0s`. It is not set if there is no limit'}
         refolding: {type: boolean, description: 'The view is folding rows again after a deletion, erasure or expiry, and its queries wait'}

@@ -52,6 +52,9 @@ type computation func(c calculator, ctx sqlite3.Context, args []sqlite3.Value)
 // placesMax is beyond the range of a real.
 const placesMax = 400
 
+// quotientMagnitudeMax leaves a quotient that is cut to 50 digits more places than an answer shows.
+const quotientMagnitudeMax = 30
+
 // inRange reports whether a number is neither too small nor too large.
 func inRange(x decimal.Fraction) bool {
 	const realMagnitudeMax = 308
@@ -79,7 +82,7 @@ func (c calculator) result(ctx sqlite3.Context, x decimal.Fraction, exact bool) 
 	switch {
 	case c.arithmetic == Real || !inRange(x):
 		c.fail("the result %v"+outsideRange, x.Long().Shortened(decimal.Digits))
-	case !exact && c.arithmetic == Exact:
+	case !exact && c.arithmetic == Exact, (!exact || !x.Ends()) && x.Magnitude() > quotientMagnitudeMax:
 		c.fail("a result of about %v needs more than %d digits; round its operands, or CAST measurements to real", x.Long().Shortened(decimal.Digits), decimal.LongDigits)
 	default:
 		c.resultNumber(ctx, number{typ: longType, long: x})

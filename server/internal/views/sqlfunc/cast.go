@@ -141,21 +141,27 @@ func inputIsValid(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 }
 
 func (s *Statement) isValid(v sqlite3.Value, t CastType) (ok bool) {
-	text := v.Text()
-	switch n, isNumber := s.read(v); {
-	case t.Type == firn.TimeColumn:
-		_, ok = StoredTime(text)
-		return ok && v.Type() == sqlite3.TEXT
-	case t.Type == firn.JSONColumn:
-		ok = json.Valid([]byte(text))
-	case t.Type == firn.RealColumn:
-		_, ok = parseReal([]byte(text))
-	case t.Type == firn.BooleanColumn:
+	switch t.Type {
+	case firn.TimeColumn:
+		isText := v.Type() == sqlite3.TEXT
+		_, ok = StoredTime(v.Text())
+		return ok && isText
+	case firn.JSONColumn:
+		return json.Valid(v.RawText())
+	case firn.RealColumn:
+		_, ok = parseReal(v.RawText())
+		return ok
+	case firn.BooleanColumn:
 		_, ok = truthIn(v)
-	case t.Type == firn.IntegerColumn && isNumber:
+		return ok
+	case firn.TextColumn, firn.BlobColumn:
+		return true
+	}
+	n, ok := s.read(v)
+	if ok && t.Type == firn.IntegerColumn {
 		_, ok = n.truncated()
-	case t.Type == firn.DecimalColumn && isNumber:
+	} else if ok {
 		_, ok = t.round(n)
 	}
-	return ok || t.Type == firn.TextColumn || t.Type == firn.BlobColumn
+	return ok
 }

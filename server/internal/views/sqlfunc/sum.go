@@ -89,7 +89,7 @@ func (s *sum) resultTotal(ctx sqlite3.Context, total decimal.Fraction, exact boo
 		}
 	case count > 1:
 		mean, isExact := total.Quo(integerNumber(int64(count)).exact())
-		s.result(ctx, mean, isExact)
+		s.result(ctx, mean, exact && isExact)
 	default:
 		s.result(ctx, total, exact)
 	}

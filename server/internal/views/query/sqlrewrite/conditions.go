@@ -83,6 +83,8 @@ func (r *rewriter) mayFail(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.CastExpr:
 		return true
+	case *ast.UnaryExpr:
+		return n.Op != ast.OpNot
 	case *ast.FuncCall:
 		return !slices.Contains(safeFunctions, fold(n.Name.Name))
 	case *ast.BetweenExpr:
