@@ -17,7 +17,7 @@ const module = "github.com/firndb/firn"
 // it reaches: a user's program must compile neither Pebble nor Raft, and of other
 // libraries only the numbers of MessagePack's forms.
 func TestImports(t *testing.T) {
-	allowed := []string{"", "client", "engine/command", "engine/record", "internal/ancestry", "internal/encoding/codec", "internal/fixedtext", "internal/setagain", "internal/sleep", "internal/socket", "server/wire"}
+	allowed := []string{"", "client", "engine/command", "engine/record", "internal/ancestry", "internal/encoding/codec", "internal/fixedtext", "internal/rewatch", "internal/setagain", "internal/sleep", "internal/socket", "server/wire"}
 	seen := map[string]bool{}
 	var visit func(pkg string)
 	visit = func(pkg string) {

@@ -234,6 +234,9 @@ func (s *sink) prepareStopped(ctx context.Context, page *wire.FeedPage, next *cl
 	if err != nil {
 		return false, err
 	}
+	if rows[0][0] == "t" && s.stored.checkpoint == "" { // only a checkpoint says which erasures the table lacks
+		return false, firn.Errorf(firn.ErrProgram, "%s cannot be compared with the view, and gets no erasures: %s. Or run the sink with --allow-incomplete", s.table, page.Stopped)
+	}
 	if next.staging && !page.Erasing {
 		next.staging, err = false, s.db.script(ctx, "DROP TABLE "+s.table.target(true))
 	}

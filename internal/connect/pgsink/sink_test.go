@@ -181,10 +181,13 @@ func TestStopsBeforeAFailure(t *testing.T) {
 			w.catchUp().Want(t, 0)
 			const rows = "SELECT string_agg(_key || '=' || n, ' ' ORDER BY _key) FROM notes"
 			position := w.sql("SELECT position FROM firn_sinks")
+			w.catchUp("--table", "again").Want(t, 0)
+			w.sql("UPDATE firn_sinks SET checkpoint = '' WHERE table_name = 'again'")
 			w.set("note-0", `{"n": "x"}`)
 			w.set("note-1", `{"n": 10}`)
 			w.catchUp().Want(t, 1, "note-0/1", "firn view failures notes")
 			w.catchUp("--table", "late").Want(t, 1, "note-0/1")
+			w.catchUp("--table", "again").Want(t, 1, "gets no erasures", "note-0/1")
 			w.firn("view", "rebuild", "notes", "--wait")
 			w.catchUp().Want(t, 1, "note-0/1")
 			w.want(rows, "note-0=0 note-1=1 note-2=2")
