@@ -3,10 +3,8 @@ package query
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -52,35 +50,16 @@ type request struct {
 	round uint64 // the first that may answer it
 }
 
+// startWatchGroup clones the query, since a group may outlive its first watcher, whose caller then reuses
+// the arguments' memory.
 func startWatchGroup(first *watcher, who Caller) *watchGroup {
 	ctx, stop := context.WithCancel(first.executor.running)
 	g := &watchGroup{
-		executor: first.executor, query: cloneQuery(first.query), encoding: first.key.encoding, who: who,
+		executor: first.executor, query: first.query.Clone(), encoding: first.key.encoding, who: who,
 		stop: stop, wake: make(chan struct{}, 1), requests: map[*watcher]request{},
 	}
 	go g.serve(ctx)
 	return g
-}
-
-// cloneQuery lets a group outlive its first watcher, whose caller then reuses the arguments' memory.
-func cloneQuery(q firn.SQLQuery) firn.SQLQuery {
-	clone := func(arg any) any {
-		switch arg := arg.(type) {
-		case []byte:
-			return slices.Clone(arg)
-		case json.RawMessage:
-			return slices.Clone(arg)
-		}
-		return arg
-	}
-	q.Args, q.Named = slices.Clone(q.Args), maps.Clone(q.Named)
-	for i, arg := range q.Args {
-		q.Args[i] = clone(arg)
-	}
-	for name, arg := range q.Named {
-		q.Named[name] = clone(arg)
-	}
-	return q
 }
 
 // requestFirst asks for a round that begins later, since one in progress may not have the
