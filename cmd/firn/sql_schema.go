@@ -7,10 +7,11 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/sqltables"
 )
 
 func sqlTables(ctx context.Context, db store) ([]string, error) {
-	tables := []string{"events"}
+	tables := []string{sqltables.Events.Name}
 	views, err := db.Views(ctx, firn.Consistency{Local: true})
 	for i := range views {
 		tables = append(tables, views[i].Name)
@@ -18,9 +19,9 @@ func sqlTables(ctx context.Context, db store) ([]string, error) {
 			tables = append(tables, views[i].Name+"_history")
 		}
 	}
-	for _, list := range []string{"schedules", "scheduled_events", "parked_events"} {
-		if !slices.Contains(tables, list) { // a view may have its name
-			tables = append(tables, list)
+	for _, list := range sqltables.Lists {
+		if !slices.Contains(tables, list.Name) { // a view may have its name
+			tables = append(tables, list.Name)
 		}
 	}
 	return tables, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/sqltables"
 )
 
 // tableList is what a query can read.
@@ -41,41 +42,6 @@ func (t table) Built() uint64 {
 	return 100 * uint64(t.View.Building.Position) / uint64(max(1, t.View.Building.Head, t.View.Building.Position))
 }
 
-// The columns that no definition names. A test compares them with what queries return.
-var (
-	keyColumn      = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
-	rowColumns     = []firn.Column{{Name: "_position", Type: firn.IntegerColumn}, {Name: "_partial", Type: firn.BooleanColumn}}
-	historyColumns = []firn.Column{{Name: "_partial", Type: firn.BooleanColumn}, {Name: "_from", Type: firn.IntegerColumn}, {Name: "_until", Type: firn.IntegerColumn}}
-	eventColumns   = []firn.Column{
-		{Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn}, {Name: "category", Type: firn.TextColumn},
-		{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
-		{Name: "data", Type: firn.JSONColumn}, {Name: "metadata", Type: firn.JSONColumn}, {Name: "tags", Type: firn.JSONColumn},
-		{Name: "id", Type: firn.TextColumn}, {Name: "schema", Type: firn.IntegerColumn}, {Name: "occurred", Type: firn.TimeColumn},
-		{Name: "correlation_id", Type: firn.TextColumn}, {Name: "causation_id", Type: firn.TextColumn}, {Name: "actor", Type: firn.TextColumn},
-		{Name: "content_type", Type: firn.TextColumn}, {Name: "data_bytes", Type: firn.BlobColumn}, {Name: "fault", Type: firn.TextColumn},
-		{Name: "erased", Type: firn.BooleanColumn},
-	}
-)
-
-var listTables = []table{
-	{Name: "schedules", Purpose: "Pending schedules", Columns: []firn.Column{
-		{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "streams", Type: firn.JSONColumn},
-		{Name: "event_count", Type: firn.IntegerColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "id", Type: firn.TextColumn},
-		{Name: "actor", Type: firn.TextColumn}, {Name: "recurring", Type: firn.BooleanColumn}, {Name: "every", Type: firn.TextColumn},
-		{Name: "cron", Type: firn.TextColumn}, {Name: "time_zone", Type: firn.TextColumn}, {Name: "until", Type: firn.TimeColumn},
-		{Name: "fired", Type: firn.IntegerColumn},
-	}},
-	{Name: "scheduled_events", Purpose: "The events that they will append", Columns: []firn.Column{
-		{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "stream", Type: firn.TextColumn},
-		{Name: "type", Type: firn.TextColumn}, {Name: "schedule_id", Type: firn.TextColumn},
-	}},
-	{Name: "parked_events", Purpose: "The events that groups have parked", Columns: []firn.Column{
-		{Name: "group_name", Type: firn.TextColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn},
-		{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "id", Type: firn.TextColumn},
-		{Name: "attempts", Type: firn.IntegerColumn}, {Name: "reason", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
-	}},
-}
-
 func (v *visit) tables(at string) (l tableList, err error) {
 	list, err := get[jsonapi.ViewList](v, "/v1/views")
 	if err != nil {
@@ -83,15 +49,14 @@ func (v *visit) tables(at string) (l tableList, err error) {
 	}
 	l = tableList{At: at, Views: list.Views, Operates: v.viewer.Operates}
 	for i, view := range l.Views {
-		l.Tables = append(l.Tables, table{Name: view.Name, View: &l.Views[i], Open: i == 0, Columns: slices.Concat(keyColumn, view.Columns, rowColumns)})
+		l.Tables = append(l.Tables, table{Name: view.Name, View: &l.Views[i], Open: i == 0, Columns: slices.Concat(sqltables.KeyColumns, view.Columns, sqltables.RowColumns)})
 		if view.History {
-			l.Tables = append(l.Tables, table{Name: view.Name + "_history", Purpose: "Every version of a row", Columns: slices.Concat(keyColumn, view.Columns, historyColumns)})
+			l.Tables = append(l.Tables, table{Name: view.Name + "_history", Purpose: "Every version of a row", Columns: slices.Concat(sqltables.KeyColumns, view.Columns, sqltables.HistoryColumns)})
 		}
 	}
-	l.Tables = append(l.Tables, table{Name: "events", Purpose: "The events that you may read", Open: len(l.Views) == 0, Columns: eventColumns})
-	for _, t := range listTables {
+	for i, t := range append([]sqltables.Table{sqltables.Events}, sqltables.Lists...) {
 		if !slices.ContainsFunc(l.Views, func(v firn.View) bool { return v.Name == t.Name }) {
-			l.Tables = append(l.Tables, t)
+			l.Tables = append(l.Tables, table{Name: t.Name, Purpose: t.Purpose, Open: i == 0 && len(l.Views) == 0, Columns: t.Columns})
 		}
 	}
 	if len(l.Views) > 0 {

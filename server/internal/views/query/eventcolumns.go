@@ -7,19 +7,11 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/internal/sqltables"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
 
-// eventColumn is a column of the table events. Its value is nil, int64, string or []byte.
-type eventColumn struct {
-	definition.Column
-	value func(*firn.Event) any
-}
-
-func eventColumnOf(name string, typ firn.ColumnType, value func(*firn.Event) any) eventColumn {
-	return eventColumn{definition.Column{Name: name, Type: typ}, value}
-}
+var eventColumns = sqltables.Events.Columns
 
 // The columns that narrow a read.
 const (
@@ -31,36 +23,44 @@ const (
 	timeColumn
 )
 
-var eventColumns = []eventColumn{
-	eventColumnOf("position", firn.IntegerColumn, func(e *firn.Event) any { return int64(e.Position) }),
-	eventColumnOf("stream", firn.TextColumn, func(e *firn.Event) any { return e.Stream }),
-	eventColumnOf("category", firn.TextColumn, func(e *firn.Event) any { return orNull(firn.Category(e.Stream)) }),
-	eventColumnOf("revision", firn.IntegerColumn, func(e *firn.Event) any { return int64(e.Revision) }),
-	eventColumnOf("type", firn.TextColumn, func(e *firn.Event) any { return e.Type }),
-	eventColumnOf("time", firn.TimeColumn, func(e *firn.Event) any { return timeOrNull(e.Time) }),
-	eventColumnOf("data", firn.JSONColumn, dataOrNull),
-	eventColumnOf("metadata", firn.JSONColumn, func(e *firn.Event) any { return jsonOrNull(e.Metadata) }),
-	eventColumnOf("tags", firn.JSONColumn, tagsOf),
-	eventColumnOf("id", firn.TextColumn, func(e *firn.Event) any { return e.ID.String() }),
-	eventColumnOf("schema", firn.IntegerColumn, func(e *firn.Event) any { return int64(e.Schema) }),
-	eventColumnOf("occurred", firn.TimeColumn, func(e *firn.Event) any { return timeOrNull(e.Occurred) }),
-	eventColumnOf("correlation_id", firn.TextColumn, func(e *firn.Event) any { return orNull(e.CorrelationID) }),
-	eventColumnOf("causation_id", firn.TextColumn, func(e *firn.Event) any { return orNull(e.CausationID) }),
-	eventColumnOf("actor", firn.TextColumn, func(e *firn.Event) any { return orNull(e.Actor) }),
-	eventColumnOf("content_type", firn.TextColumn, func(e *firn.Event) any { return e.ContentType }),
-	eventColumnOf("data_bytes", firn.BlobColumn, func(e *firn.Event) any {
+// eventValues has a function for each of eventColumns. It returns nil, int64, string or []byte.
+var eventValues = inColumnOrder(map[string]func(*firn.Event) any{
+	"position":       func(e *firn.Event) any { return int64(e.Position) },
+	"stream":         func(e *firn.Event) any { return e.Stream },
+	"category":       func(e *firn.Event) any { return orNull(firn.Category(e.Stream)) },
+	"revision":       func(e *firn.Event) any { return int64(e.Revision) },
+	"type":           func(e *firn.Event) any { return e.Type },
+	"time":           func(e *firn.Event) any { return timeOrNull(e.Time) },
+	"data":           dataOrNull,
+	"metadata":       func(e *firn.Event) any { return jsonOrNull(e.Metadata) },
+	"tags":           tagsOf,
+	"id":             func(e *firn.Event) any { return e.ID.String() },
+	"schema":         func(e *firn.Event) any { return int64(e.Schema) },
+	"occurred":       func(e *firn.Event) any { return timeOrNull(e.Occurred) },
+	"correlation_id": func(e *firn.Event) any { return orNull(e.CorrelationID) },
+	"causation_id":   func(e *firn.Event) any { return orNull(e.CausationID) },
+	"actor":          func(e *firn.Event) any { return orNull(e.Actor) },
+	"content_type":   func(e *firn.Event) any { return e.ContentType },
+	"data_bytes": func(e *firn.Event) any {
 		if len(e.Data) == 0 || dataOrNull(e) != nil {
 			return nil
 		}
 		return e.Data
-	}),
-	eventColumnOf("fault", firn.TextColumn, func(e *firn.Event) any {
+	},
+	"fault": func(e *firn.Event) any {
 		if e.Fault == nil {
 			return nil
 		}
 		return e.Fault.Message
-	}),
-	eventColumnOf("erased", firn.BooleanColumn, func(e *firn.Event) any { return schema.Bool(e.Erased) }),
+	},
+	"erased": func(e *firn.Event) any { return schema.Bool(e.Erased) },
+})
+
+func inColumnOrder[T any](byName map[string]T) (all []T) {
+	for _, c := range eventColumns {
+		all = append(all, byName[c.Name])
+	}
+	return all
 }
 
 func orNull(text string) any {

@@ -11,7 +11,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/server/internal/views/definition"
-	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -20,11 +19,7 @@ import (
 
 func (r *reader) registerEvents() error {
 	return r.CreateModule(definition.EventsTable, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (eventsVTab, error) {
-		columns := make([]string, len(eventColumns))
-		for i, c := range eventColumns {
-			columns[i] = schema.Quoted(c.Name) + " " + c.Declared()
-		}
-		return eventsVTab{r}, db.DeclareVTab("CREATE TABLE x(" + strings.Join(append(columns, hiddenColumns...), ", ") + ")")
+		return eventsVTab{r}, db.DeclareVTab(declarationOf(eventColumns, hiddenColumns...))
 	})
 }
 
@@ -60,7 +55,7 @@ var columnsOfFlags = map[int]uint64{
 // columnSet returns columns as SQLite lists those that a statement uses.
 func columnSet(names ...string) (set uint64) {
 	for _, name := range names {
-		set |= 1 << slices.IndexFunc(eventColumns, func(c eventColumn) bool { return c.Name == name })
+		set |= 1 << slices.IndexFunc(eventColumns, func(c firn.Column) bool { return c.Name == name })
 	}
 	return set
 }
@@ -254,7 +249,7 @@ func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
 			return c.run.failScan(err)
 		}
 	}
-	switch value := column.value(e).(type) {
+	switch value := eventValues[n](e).(type) {
 	case int64:
 		ctx.ResultInt64(value)
 	case string:

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/sqltables"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -107,12 +109,7 @@ func (p *pager) fill(history string) error {
 		Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless, FirstKeyless: gaps.FirstKeyless, Outdated: gaps.Outdated,
 		FirstTruncated: gaps.FirstTruncated,
 	}
-	p.page.Columns = []firn.Column{{Name: "_key", Type: firn.TextColumn}}
-	for _, c := range t.Columns {
-		p.page.Columns = append(p.page.Columns, firn.Column{Name: c.Name, Type: c.Type})
-	}
-	p.page.Columns = append(p.page.Columns, firn.Column{Name: "_position", Type: firn.IntegerColumn}, firn.Column{Name: "_partial", Type: firn.BooleanColumn})
-
+	p.page.Columns = slices.Concat(sqltables.KeyColumns, t.ShownColumns(), sqltables.RowColumns)
 	otherHistory := p.at.History != history
 	if p.at.History = history; otherHistory {
 		p.at.Copy.Position, p.at.Copy.Erased, p.at.Listing = 0, 0, false

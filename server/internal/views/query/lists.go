@@ -8,7 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/times"
-	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/internal/sqltables"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
 
@@ -20,33 +20,10 @@ type ParkedEvent struct {
 
 // listTables has the tables that list something other than events. A view of the same name hides one.
 var listTables = map[string]*listTable{
-	"schedules": {
-		columns: []definition.Column{
-			{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "streams", Type: firn.JSONColumn},
-			{Name: "event_count", Type: firn.IntegerColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "id", Type: firn.TextColumn},
-			{Name: "actor", Type: firn.TextColumn}, {Name: "recurring", Type: firn.BooleanColumn}, {Name: "every", Type: firn.TextColumn},
-			{Name: "cron", Type: firn.TextColumn}, {Name: "time_zone", Type: firn.TextColumn}, {Name: "until", Type: firn.TimeColumn},
-			{Name: "fired", Type: firn.IntegerColumn},
-		},
-		keys: [][]string{{"id"}}, // users who cannot see each other's schedules may use the same key
-		rows: (*run).scheduleRows,
-	},
-	"scheduled_events": {
-		columns: []definition.Column{
-			{Name: "key", Type: firn.TextColumn}, {Name: "due", Type: firn.TimeColumn}, {Name: "stream", Type: firn.TextColumn},
-			{Name: "type", Type: firn.TextColumn}, {Name: "schedule_id", Type: firn.TextColumn},
-		},
-		rows: (*run).scheduledEventRows,
-	},
-	"parked_events": {
-		columns: []definition.Column{
-			{Name: "group_name", Type: firn.TextColumn}, {Name: "position", Type: firn.IntegerColumn}, {Name: "stream", Type: firn.TextColumn},
-			{Name: "revision", Type: firn.IntegerColumn}, {Name: "type", Type: firn.TextColumn}, {Name: "id", Type: firn.TextColumn},
-			{Name: "attempts", Type: firn.IntegerColumn}, {Name: "reason", Type: firn.TextColumn}, {Name: "time", Type: firn.TimeColumn},
-		},
-		keys: [][]string{{"group_name", "position"}},
-		rows: (*run).parkedRows,
-	},
+	// Users who cannot see each other's schedules may use the same key, so only the id identifies one.
+	sqltables.Schedules.Name:       {columns: sqltables.Schedules.Columns, keys: [][]string{{"id"}}, rows: (*run).scheduleRows},
+	sqltables.ScheduledEvents.Name: {columns: sqltables.ScheduledEvents.Columns, rows: (*run).scheduledEventRows},
+	sqltables.ParkedEvents.Name:    {columns: sqltables.ParkedEvents.Columns, keys: [][]string{{"group_name", "position"}}, rows: (*run).parkedRows},
 }
 
 func (r *run) scheduleRows() iter.Seq2[listRow, error] {

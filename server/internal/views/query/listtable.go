@@ -13,8 +13,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/codec"
 	"github.com/firndb/firn/server/internal/views/definition"
-	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
-	"github.com/firndb/firn/server/internal/views/schema"
 )
 
 // listTable is a virtual table over a list that can only be read from its start.
@@ -23,7 +21,7 @@ import (
 // that looks up values, or is not the first, copies the columns that it uses into a hash table. SQLite
 // checks all conditions again, so a scan may return more than they select.
 type listTable struct {
-	columns []definition.Column
+	columns []firn.Column
 	keys    [][]string // see [sqlrewrite.Table]
 	rows    func(*run) iter.Seq2[listRow, error]
 }
@@ -67,27 +65,10 @@ func (r *run) builtInTables() []string {
 	return append([]string{definition.EventsTable}, lists...)
 }
 
-// describeList returns nil for another name.
-func describeList(name string) *sqlrewrite.Table {
-	t := listTables[name]
-	if t == nil {
-		return nil
-	}
-	d := &sqlrewrite.Table{Keys: t.keys}
-	for _, c := range t.columns {
-		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type})
-	}
-	return d
-}
-
 func (r *reader) registerLists() (err error) {
 	for name, t := range listTables {
 		err = errors.Join(err, r.CreateModule(name, nil, func(db *sqlite3.Conn, _, _, _ string, _ ...string) (listVTab, error) {
-			columns := make([]string, len(t.columns))
-			for i, c := range t.columns {
-				columns[i] = schema.Quoted(c.Name) + " " + c.Declared()
-			}
-			return listVTab{t, name, r}, db.DeclareVTab("CREATE TABLE x(" + strings.Join(columns, ", ") + ")")
+			return listVTab{t, name, r}, db.DeclareVTab(declarationOf(t.columns))
 		}))
 	}
 	return err
@@ -181,7 +162,7 @@ func (p listPlan) keyOf(args []sqlite3.Value) (key []byte, ok bool) {
 	return key, true
 }
 
-func isIntegral(c definition.Column) bool {
+func isIntegral(c firn.Column) bool {
 	return c.Type == firn.IntegerColumn || c.Type == firn.BooleanColumn
 }
 

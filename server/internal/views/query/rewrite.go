@@ -7,6 +7,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sqltables"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -142,23 +143,27 @@ func (r *run) viewOf(name string) *table {
 // describeTable lists a table's columns in the order of [schema.Layout.Selects].
 func (r *run) describeTable(name string) *sqlrewrite.Table {
 	var d sqlrewrite.Table
-	add := func(name string, typ firn.ColumnType) {
-		d.Columns = append(d.Columns, sqlrewrite.Column{Name: name, Type: typ})
-	}
-	if name == definition.EventsTable {
-		for _, c := range eventColumns {
-			add(c.Name, c.Type)
+	add := func(columns []firn.Column) {
+		for _, c := range columns {
+			d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type})
 		}
+	}
+	t, list := r.viewOf(name), listTables[name]
+	switch {
+	case name == definition.EventsTable:
+		add(eventColumns)
 		d.Keys = [][]string{{"position"}, {"stream", "id"}, {"stream", "revision"}}
 		d.Counting = eventCounting
 		return &d
-	}
-	t := r.viewOf(name)
-	if t == nil {
-		return describeList(name)
+	case t == nil && list == nil:
+		return nil
+	case t == nil:
+		add(list.columns)
+		d.Keys = list.keys
+		return &d
 	}
 	d.Columns = make([]sqlrewrite.Column, 0, len(t.Columns)+4)
-	add("_key", firn.TextColumn)
+	add(sqltables.KeyColumns)
 	d.Columns[0].Indexed = true
 	for i, c := range t.Columns {
 		indexed := slices.ContainsFunc(t.Indexes, func(index []string) bool { return slices.Contains(index, definition.StoredName(i)) })
@@ -168,8 +173,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed})
 	}
 	if name == t.Name {
-		add("_position", firn.IntegerColumn)
-		add("_partial", firn.BooleanColumn)
+		add(sqltables.RowColumns)
 		d.Keys = [][]string{{"_key"}}
 		if r.searches(t) {
 			d.Search = &sqlrewrite.Search{Table: "main." + t.TablesPrefix + "search"}
@@ -179,9 +183,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 		}
 		return &d
 	}
-	add("_partial", firn.BooleanColumn)
-	add("_from", firn.IntegerColumn)
-	add("_until", firn.IntegerColumn)
+	add(sqltables.HistoryColumns)
 	d.Keys = [][]string{{"_key", "_from"}}
 	return &d
 }

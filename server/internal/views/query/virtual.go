@@ -2,9 +2,12 @@ package query
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
 
@@ -34,6 +37,15 @@ func register[T sqlite3.VTab](r *reader, name string, vtab T, declaration string
 	}
 	r.virtual = append(r.virtual, name)
 	return r.Exec("PRAGMA table_info(" + name + ")") // it declares itself, which it may not in a user's statement
+}
+
+// declarationOf returns the CREATE TABLE of a table that needs no definition.
+func declarationOf(columns []firn.Column, hidden ...string) string {
+	var declared []string
+	for _, c := range columns {
+		declared = append(declared, schema.Quoted(c.Name)+" "+definition.Column{Type: c.Type}.Declared())
+	}
+	return "CREATE TABLE x(" + strings.Join(append(declared, hidden...), ", ") + ")"
 }
 
 // buildTable is what the virtual tables of a build have in common.

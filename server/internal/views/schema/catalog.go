@@ -56,9 +56,7 @@ func (v *View) Describe(head firn.Position) firn.View {
 	view := firn.View{Name: v.Name, Trouble: v.Trouble, Bytes: uint64(v.Bytes)}
 	if p := v.Shown(); p != nil {
 		view.Follows, view.History, view.Retention = slices.Clone(p.Follows), p.History, p.Retention
-		for _, c := range p.Columns {
-			view.Columns = append(view.Columns, firn.Column{Name: c.Name, Type: c.Type})
-		}
+		view.Columns = p.ShownColumns()
 	}
 	if s := v.Serving; s != nil {
 		view.Version, view.Position, view.Rows, view.Failed = s.Version, s.Position, uint64(s.Rows), uint64(s.Failed)

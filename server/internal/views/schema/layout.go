@@ -47,3 +47,11 @@ func (l *Layout) EachColumn(format func(stored string, c definition.Column) stri
 func (l *Layout) DeclaredColumns() string {
 	return l.EachColumn(func(stored string, c definition.Column) string { return stored + " " + c.Declared() })
 }
+
+// ShownColumns returns the view's own columns as the API has them.
+func (l *Layout) ShownColumns() (all []firn.Column) {
+	for _, c := range l.Columns {
+		all = append(all, firn.Column{Name: c.Name, Type: c.Type})
+	}
+	return all
+}
