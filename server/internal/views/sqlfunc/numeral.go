@@ -63,15 +63,6 @@ func (s *Statement) readNumeral(text []byte) (n number, ok bool) {
 	return n, ok
 }
 
-// numeral is readNumeral for a text that must be a number.
-func (s *Statement) numeral(text []byte) number {
-	n, ok := s.readNumeral(text)
-	if !ok {
-		s.failNoNumber(text)
-	}
-	return n
-}
-
 // resultNumeral sets a number of JSON. One that is out of range remains text, so that it fails only
 // where it is used as a number.
 func (s *Statement) resultNumeral(ctx sqlite3.Context, text []byte) {

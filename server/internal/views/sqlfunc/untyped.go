@@ -113,7 +113,7 @@ func (s *Statement) comparand(v sqlite3.Value) number {
 	case text == "false":
 		return integerNumber(0)
 	case NeedsParsing([]byte(text)):
-		return s.numeral([]byte(text))
+		return s.operand(v)
 	case IsNumber(text):
 		if n, err := strconv.ParseInt(strings.Trim(text, spaces), 10, 64); err == nil {
 			return integerNumber(n)
