@@ -1,12 +1,12 @@
 package writer
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn/internal/encoding/codec"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
@@ -45,14 +45,13 @@ func (b *build) advanceLists(entries []*definition.Entry, routes []definition.Ro
 // A stored list has a uvarint with the length before each key.
 
 func (b *build) loadList(stream string) (keys []string, _ error) {
-	var stored []byte
-	err := b.db.Each(b.Statement("SELECT keys FROM #lists WHERE stream = ?"), func(stmt *sqlite3.Stmt) { stored = stmt.ColumnBlob(0, nil) }, stream)
-	for len(stored) > 0 {
-		length, n := binary.Uvarint(stored)
-		if n <= 0 || length > uint64(len(stored)-n) {
-			return nil, fmt.Errorf("%w: the view %s has a corrupt list of the stream %q", schema.ErrStale, b.Name, stream)
-		}
-		keys, stored = append(keys, string(stored[n:][:length])), stored[n:][length:]
+	var stored codec.Reader
+	err := b.db.Each(b.Statement("SELECT keys FROM #lists WHERE stream = ?"), func(stmt *sqlite3.Stmt) { stored.Rest = stmt.ColumnBlob(0, nil) }, stream)
+	for len(stored.Rest) > 0 {
+		keys = append(keys, string(stored.Bytes()))
+	}
+	if !stored.Done() {
+		return nil, fmt.Errorf("%w: the view %s has a corrupt list of the stream %q", schema.ErrStale, b.Name, stream)
 	}
 	return keys, err
 }
@@ -63,7 +62,7 @@ func (b *build) storeList(stream string, keys []string) error {
 	}
 	var stored []byte
 	for _, key := range keys {
-		stored = append(binary.AppendUvarint(stored, uint64(len(key))), key...)
+		stored = codec.AppendBytes(stored, key)
 	}
 	return b.db.Run(b.Statement("REPLACE INTO #lists VALUES (?, ?)"), stream, stored)
 }
