@@ -170,13 +170,18 @@ func (b *build) dropRoutes(stream string, from, end firn.Revision) error {
 
 // addSources records the keys of old events, such as those that a raised limit has brought back.
 func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
+	return b.eachKept(ctx, s, stream, from, end, func(e *definition.Entry) error { return b.restoreSource(ctx, e) })
+}
+
+// eachKept calls use for the kept events among some revisions of a stream.
+func (b *build) eachKept(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision, use func(*definition.Entry) error) error {
 	for stored, err := range b.kept(ctx, s, stream, from, end) {
 		var e definition.Entry
 		if err == nil {
 			e.Event, err = b.decoder.Stored(&stored)
 		}
 		if err == nil {
-			err = b.restoreSource(ctx, &e)
+			err = use(&e)
 		}
 		if err != nil {
 			return err

@@ -31,7 +31,7 @@ func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []defin
 		case b.DependsOnEarlier():
 			err = b.rerouteStream(ctx, s, stream, c.first, c.first)
 		default:
-			err = b.rekeyErased(ctx, s, stream, max(erased.First, c.first), erased.Last+1, c.first)
+			err = b.eachKept(ctx, s, stream, max(erased.First, c.first), erased.Last+1, func(e *definition.Entry) error { return b.rekeyErased(ctx, s, e, c.first) })
 		}
 		if err != nil {
 			return err
@@ -40,26 +40,12 @@ func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []defin
 	return nil
 }
 
-// rekeyErased computes the keys of the erased events among some revisions again. first is the
-// stream's cut.
-func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, from, end, first firn.Revision) error {
-	for stored, err := range b.kept(ctx, s, stream, from, end) {
-		var e definition.Entry
-		if err == nil {
-			e.Event, err = b.decoder.Stored(&stored)
-		}
-		if err == nil && e.Erased {
-			err = b.rekey(ctx, s, &e, first)
-		}
-		if err != nil {
-			return err
-		}
+// rekeyErased revises the rows that an erased event went into, and those that it goes into. first is
+// its stream's cut.
+func (b *build) rekeyErased(ctx context.Context, s engine.Sight, e *definition.Entry, first firn.Revision) error {
+	if !e.Erased {
+		return nil
 	}
-	return nil
-}
-
-// rekey revises the rows that an event went into, and those that it goes into.
-func (b *build) rekey(ctx context.Context, s engine.Sight, e *definition.Entry, first firn.Revision) error {
 	if err := b.reviseRowsOf(s, e.Stream, e.Revision, e.Revision+1, e.Revision+1); err != nil {
 		return err
 	}
