@@ -43,11 +43,7 @@ func errOnlySelect() error {
 func (r *run) authorizeRead(table, column, within string) error {
 	for _, t := range r.tables {
 		if table == t.Name || table == t.Name+definition.HistorySuffix {
-			i := t.ColumnIndex(column)
-			if i < 0 {
-				return nil
-			}
-			if t.Columns[i].Type == firn.DecimalColumn {
+			if i := t.ColumnIndex(column); i >= 0 && t.Columns[i].Type == firn.DecimalColumn {
 				r.decimals, r.places = true, max(r.places, t.Columns[i].Places)
 			}
 			return nil

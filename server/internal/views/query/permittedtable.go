@@ -51,10 +51,7 @@ const (
 
 func (t permittedVTab) Open() (sqlite3.VTabCursor, error) {
 	rows, err := t.newRangeCursor()
-	if err != nil {
-		return nil, err
-	}
-	return &permittedCursor{rangeCursor: rows}, nil
+	return &permittedCursor{rangeCursor: rows}, err
 }
 
 // Filter may leave too many of the caller's rows; SQLite checks its conditions again.

@@ -46,10 +46,7 @@ type searchCursor struct {
 
 func (t searchVTab) Open() (sqlite3.VTabCursor, error) {
 	rows, err := t.newRangeCursor()
-	if err != nil {
-		return nil, err
-	}
-	return &searchCursor{rangeCursor: rows}, nil
+	return &searchCursor{rangeCursor: rows}, err
 }
 
 func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
