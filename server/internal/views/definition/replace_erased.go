@@ -11,7 +11,7 @@ import (
 )
 
 // If an erasure takes an event's list, the one before it counts again, and looks plausible. So an
-// erased event that may have had a list fails, and queries warn.
+// erased event that may have had a list fails, and so do queries.
 
 var errListErased = errors.New("replace: does not hold for this erased event, so if it had a list, an earlier list would count again; " +
 	`let replace name the types that have a whole list, as in replace: $event.type == "Placed" or $event.type == "Amended"`)
