@@ -176,9 +176,9 @@ func (a *Additive) Columns(key string, t *past.Total) []any {
 		case f.typ == firn.IntegerColumn:
 			values[f.column] = c.Units
 		case f.typ == firn.DecimalColumn:
-			values[f.column] = sqlfunc.StoredDecimal(decimal.FractionOfNumber(decimal.Number{Units: c.Units, Exponent: -int(c.Places)}))
+			values[f.column] = sqlfunc.StoredDecimal(decimal.FractionOfNumber(amountOf(c)))
 		default:
-			values[f.column] = decimal.Number{Units: c.Units, Exponent: -int(c.Places)}.Float()
+			values[f.column] = amountOf(c).Float()
 		}
 	}
 	if tenants := a.plan.Tenants; tenants != nil {
@@ -198,7 +198,7 @@ func (a *Additive) State(t *past.Total) []byte {
 		switch c := f.initial.Plus(t.Cells[i]); {
 		case !c.IsSet:
 		case f.isSum:
-			fields[f.name] = []byte(amountText(c))
+			fields[f.name] = []byte(decimal.FractionOfNumber(amountOf(c)).Long().Plain())
 		case c.Text[0] == '"':
 			fields[f.name] = jsonline.AppendString(nil, c.Text[1:])
 		default:
@@ -212,13 +212,6 @@ func (a *Additive) State(t *past.Total) []byte {
 	return state.Bytes()
 }
 
-func amountText(c past.Cell) string {
-	digits := strconv.FormatInt(max(c.Units, -c.Units), 10)
-	digits = strings.Repeat("0", max(0, int(c.Places)+1-len(digits))) + digits
-	point := len(digits) - int(c.Places)
-	text := digits[:point] + strings.TrimRight("."+digits[point:], ".0")
-	if c.Units < 0 {
-		return "-" + text
-	}
-	return text
+func amountOf(c past.Cell) decimal.Number {
+	return decimal.Number{Units: c.Units, Exponent: -int(c.Places)}
 }
