@@ -299,7 +299,7 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 func (s *sink) count(page *wire.FeedPage) {
 	st := &s.status
 	if page.Stopped != "" && page.Stopped != st.Stopped && !s.UntilCaughtUp {
-		s.Note(page.Stopped + "; until then, " + st.Table + " only loses erased values")
+		s.Note(page.Stopped + "; until then, " + st.Table + " gets only erasures, which also remove the failed rows that they may have touched")
 	}
 	st.Stopped = page.Stopped
 	if page.Start != "" {

@@ -4,6 +4,8 @@ package views_test
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,4 +105,53 @@ func TestIncompleteViewAnswersOtherTenants(t *testing.T) {
 		wantOrFails(t, own, firn.Point{}, [][2]string{{total, want}, lookup})
 		wantOrFails(t, s.admin, firn.Point{}, [][2]string{{total + " WHERE _tenant = '" + tenant + "'", want}, lookup, {total, "!owners is incomplete"}})
 	}
+}
+
+func TestLookupFailsForAnEventThatPointsToItsKey(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "cents", []byte(`{upcaster: cents, category: pay, steps: [{type: Paid, from: 1, to: 2, jq: .n |= tonumber}]}`), firn.Any))
+	const sum = ", initial: {n: 0}, columns: {n: integer}, on: {Paid: .n += 1}}"
+	n.define(`{view: upcast, category: pay, key: '"to \($event.data.to)"'` + sum)
+	n.define(`{view: places, category: pay, key: $event.position` + sum)
+	n.define(`{view: recalled, category: pay, remember: {Paid: . // $event.data.to}, key: $remembered | ascii_upcase` + sum)
+	n.define(`{view: moves, category: move, each: '{who: $event.data.to, n: -$event.data.n}', key: $item.who` + sum)
+	n.define(`{view: lines, category: order, each: '$event.data[]', replace: "true", key: '"\($event.stream)/\($item)"'` + sum)
+	first := n.append("pay-1", `Paid {"to": "ann", "n": "1"}`, `Paid {"to": "ann", "n": "9,00"}`) - 1
+	n.append("pay-2", `Paid {"to": "bob", "n": "1"}`)
+	n.append("move-1", `Paid {"to": "ann", "n": 1}`, `Paid {"to": "ann", "n": "9"}`, `Paid {"to": "bob", "n": 1}`)
+	n.append("order-1", `Paid [1]`, `Paid 2`)
+	n.append("order-11", `Paid [1]`)
+	wantOrFails(t, n.views, firn.Point{}, [][2]string{
+		{"SELECT n FROM upcast WHERE _key = 'to ann'", "!pay-1/1"}, {"SELECT n FROM upcast WHERE _key = 'to bob'", "[[1]]"},
+		{"SELECT n FROM recalled WHERE _key = 'ANN'", "!pay-1/1"}, {"SELECT n FROM recalled WHERE _key = 'BOB'", "[[1]]"},
+		{"SELECT n FROM moves WHERE _key = 'ann'", "!move-1/1"}, {"SELECT n FROM moves WHERE _key = 'bob'", "[[1]]"},
+		{"SELECT n FROM lines WHERE _key = 'order-1/1'", "!order-1/1"}, {"SELECT n FROM lines WHERE _key = 'order-11/1'", "[[1]]"},
+		{fmt.Sprint("SELECT n FROM places WHERE _key = ", uint64(first+1)), "!pay-1/1"},
+		{fmt.Sprintf("SELECT n FROM places WHERE _key IN (%d, 0)", first), "[[1]]"},
+	})
+	n.append("move-2", slices.Repeat([]string{`Paid {"n": "9"}`}, 256)...)
+	n.refuses("SELECT n FROM moves WHERE _key = 'bob'", firn.ErrProgram)
+}
+
+func TestErasureAndExpiryFailNoTotals(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`{upcaster: people,
+tags: [{type: Lent, key: person, value: /person}], personal: [{type: Lent, subject: person, replace: {/member: null}}]}`), firn.Any))
+	n.define(`{view: direct, category: loan, key: $event.data.member, initial: {out: 0}, on: {Lent: .out += 1}, columns: {out: integer}}`)
+	n.define("view: recalled\npartial: accept\nremember: {Lent: $event.data.member}\nkey: $remembered" + booksOut)
+	n.append("loan-1", `Lent {"member": "ann", "person": 1}`, "Returned {}")
+	n.append("loan-2", `Lent {"member": "bob", "person": 2}`, "Returned {}")
+	n.append("loan-3", `Lent {"member": "cy", "person": 3}`)
+	check(n.erase(firn.EraseRequest{Subject: "person:1"}))
+	n.want("SELECT count(*) FROM direct", "[[2]]")
+	n.change("loan-2", firn.Truncate{Before: 1})
+	for _, stream := range []string{"loan-1", "loan-2"} {
+		n.want("SELECT _key, out FROM recalled", `[["cy",1]]`)
+		n.append(stream, "Returned {}")
+	}
+	n.want("SELECT _key, out FROM recalled", `[["cy",1]]`)
+	n.append("loan-4", "Returned {}")
+	n.refuses("SELECT _key, out FROM recalled", firn.ErrProgram, "loan-4/0")
 }

@@ -155,6 +155,7 @@ type plainRow struct {
 // plainFold folds the visible events up to a position. It returns the rows and what they lack.
 func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any, gaps firn.ViewGaps) {
 	rows, first, remembered := map[string]*plainRow{}, map[string]firn.Revision{}, map[string]plainItem{}
+	recallsErased := map[string]bool{}
 	for _, e := range events {
 		if _, seen := first[e.Stream]; !seen {
 			first[e.Stream] = e.Revision
@@ -167,6 +168,7 @@ func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any
 		if v.remembers && e.Type == "Added" && data.Owner != "" && remembered[e.Stream].Owner != "nobody" {
 			remembered[e.Stream] = data
 		}
+		recallsErased[e.Stream] = recallsErased[e.Stream] || e.Type == "Added" && e.Erased
 		if hasRule := e.Type != "Plus"; !hasRule {
 			continue
 		}
@@ -178,7 +180,7 @@ func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any
 			gaps.Failed++
 			continue
 		}
-		if hasOwner("") {
+		if mayHaveLostKey := e.Erased || v.remembers && (first[e.Stream] > 0 || recallsErased[e.Stream]); hasOwner("") && !mayHaveLostKey {
 			gaps.Keyless++
 			gaps.FirstKeyless = cmp.Or(gaps.FirstKeyless, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type))
 		}

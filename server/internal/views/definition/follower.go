@@ -67,13 +67,15 @@ func (onlyFolds) UpcastsInBinary(string) bool      { return false }
 
 // trialStream is what a dry run keeps of a stream's earlier events.
 type trialStream struct {
-	memory *Memory
-	list   []string
+	memory  *Memory
+	list    []string
+	partial bool
 }
 
 func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (to dryrun.Route, err error) {
 	e := &Entry{Event: event.Event, joined: event.Joined, reshaped: event.Reshaped}
-	stream, _ := remembered.(trialStream)
+	stream, hasBegun := remembered.(trialStream)
+	e.Partial = p.memory != nil && (stream.partial || !hasBegun && e.Revision > 0)
 	if p.memory != nil {
 		if e.Memory, err = p.MemoryAfter(ctx, cmp.Or(stream.memory, &Memory{}), e); err != nil {
 			return to, err
@@ -84,7 +86,7 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 		stream.list = ListAfter(stream.list, e, &r)
 	}
 	if p.DependsOnEarlier() {
-		to.Remembers = trialStream{e.Memory, stream.list}
+		to.Remembers = trialStream{e.Memory, stream.list, e.Partial}
 	}
 	for i, t := range r.Targets {
 		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i], Shared: p.sharedKey(&r.Targets[i])})

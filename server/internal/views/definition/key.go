@@ -138,11 +138,21 @@ func (p *Plan) RouteOf(ctx context.Context, e *Entry, targets []Target) (Route, 
 	}
 	switch {
 	case r.Failure == nil:
+		r.Keyless = r.Keyless && !p.mayHaveLostKey(e)
 		return r, nil
 	case IsTransient(ctx, r.Failure):
 		return Route{}, r.Failure
 	}
 	return Route{Failure: r.Failure}, nil
+}
+
+// mayHaveLostKey reports whether an erasure or a hidden event explains why a key is null. That is no
+// fault of the view: erasures change results, and views warn of truncated and expired events.
+func (p *Plan) mayHaveLostKey(e *Entry) bool {
+	if e.Memory != nil && (e.Partial || e.Memory.Erased) {
+		return true
+	}
+	return readsErased(p.key, e) || readsErased(p.each, e)
 }
 
 // PassesOver reports whether an upcast event goes into no row, because it has no rule.

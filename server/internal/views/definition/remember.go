@@ -31,6 +31,7 @@ type Memory struct {
 	State    []byte        // nil: null
 	Value    any           // the state, decoded
 	Failure  string        // why it is lost, for this and all later events
+	Erased   bool          // an erased event has gone into it
 }
 
 // failureAt returns why an event of a stream whose memory is lost has no key. After the event that is
@@ -51,10 +52,10 @@ func (p *Plan) MemoryAfter(ctx context.Context, before *Memory, e *Entry) (*Memo
 		return before, nil
 	}
 	e.memoryBefore = before
-	after := &Memory{Revision: e.Revision}
+	after := &Memory{Revision: e.Revision, Erased: before.Erased || e.Erased}
 	var err error
 	if after.State, err = p.stateAfter(ctx, before.State, e); err == nil {
-		if bytes.Equal(after.State, before.State) {
+		if bytes.Equal(after.State, before.State) && after.Erased == before.Erased {
 			return before, nil
 		}
 		after.Value, err = jq.Decode(after.State)

@@ -36,7 +36,7 @@ type checkpoint struct {
 // readerCopy describes the last complete rows that a reader has. It outlasts a start with all rows,
 // since a sink keeps its table until it has caught up.
 type readerCopy struct {
-	Build    string        `json:"b,omitzero"` // "": it has none
+	Columns  string        `json:"b,omitzero"` // see [pager.columnsID], or the id of a build; "": it has no rows
 	HasKey   bool          `json:"k,omitzero"`
 	Position firn.Position `json:"p,omitzero"` // 0: not known
 	Erased   firn.Position `json:"e,omitzero"` // the erasures up to here have reached it
@@ -56,8 +56,8 @@ func parseCheckpoint(text string) (c checkpoint, _ error) {
 	if err != nil || json.Unmarshal(raw, &c) != nil || c.Build == "" || c.After > c.Last {
 		return c, firn.Errorf(firn.ErrInvalid, "%.64q is not a valid checkpoint for a view's feed; use the last one that the feed returned, or omit it to get all rows", text)
 	}
-	if c.Copy.Build == "" && !c.Stopped { // it is from release 0.6
-		c.Copy.Build = c.Build
+	if c.Copy.Columns == "" && !c.Stopped { // it is from release 0.6
+		c.Copy.Columns = c.Build
 	}
 	return c, nil
 }

@@ -128,7 +128,7 @@ func (p *pager) fill(history string) error {
 	switch {
 	case err != nil:
 		return err
-	case p.at.Copy.Build == "":
+	case p.at.Copy.Columns == "":
 		p.page.Start = wire.FeedNew
 	case otherHistory:
 		p.page.Start = wire.FeedOtherHistory
@@ -152,7 +152,7 @@ func (p *pager) fill(history string) error {
 		err = p.countPart()
 	}
 	if p.page.CaughtUp = !p.at.Listing && p.at.After == last; p.page.CaughtUp || p.page.Start == wire.FeedNew {
-		p.at.Copy = readerCopy{t.ID, t.HasKey(), t.Position, t.Position}
+		p.at.Copy = readerCopy{p.columnsID(), t.HasKey(), t.Position, t.Position}
 	}
 	return err
 }

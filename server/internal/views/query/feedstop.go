@@ -11,6 +11,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -33,7 +36,7 @@ func (p *pager) stop() error {
 	if !p.at.Stopped || p.at.Build != t.ID {
 		p.at.Listing = false
 	}
-	if p.at.Copy.Build == "" && !p.at.Stopped { // it has no rows that the feed knows of
+	if p.at.Copy.Columns == "" && !p.at.Stopped { // it has no rows that the feed knows of
 		p.at.Copy.Erased = t.Position
 	}
 	p.at.Stopped, p.at.Build, p.limit = true, t.ID, min(p.limit, stoppedPageRows)
@@ -41,6 +44,11 @@ func (p *pager) stop() error {
 		p.page.Total = uint64(p.at.Rows)
 	}
 	return err
+}
+
+// columnsID is the same for the builds whose rows fit into one copy.
+func (p *pager) columnsID() string {
+	return strconv.FormatUint(xxhash.Sum64(fmt.Append(nil, p.page.Columns)), 36)
 }
 
 // addErased fills the page of a feed that has stopped. It runs queries, so it must have no snapshot.
@@ -59,12 +67,12 @@ func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
 		if e.Type == firn.TypeTombstoned {
 			stream, _, _ = firn.LifeOf(&e)
 		}
-		switch isOwn := t.FollowsStream(stream) && (t.permitted == nil || t.permitted.streams.has(stream)); {
+		switch isOwn := t.FollowsStream(stream) && t.permitted.streamRanges().has(stream); {
 		case err != nil:
 			return err
 		case !isOwn || added[stream]:
 			continue
-		case has.Build != "" && (has.HasKey || t.HasKey()):
+		case has.Columns != "" && (has.HasKey || t.HasKey()):
 			p.page.Start, p.at.Listing, p.at.From, p.at.ListedAt = wire.FeedErased, true, nil, t.Position
 			return p.listErased(ctx, x, who)
 		case p.isFull():
@@ -72,7 +80,7 @@ func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
 			return nil
 		}
 		var rows [][]any
-		if added[stream] = true; has.Build == t.ID { // another build may have other columns
+		if added[stream] = true; has.Columns == t.ID || has.Columns == p.columnsID() {
 			if rows, err = p.earlierRows(ctx, x, who, "= ?", stream); err != nil {
 				return err
 			}
@@ -97,7 +105,7 @@ func (p *pager) listErased(ctx context.Context, x *Executor, who Caller) error {
 		key, _ := left[0][0].(string)
 		p.at.From, p.page.Pending = []byte(key), 1
 	} else {
-		p.at.Listing, p.at.Copy = false, readerCopy{p.table.ID, p.table.HasKey(), p.at.Copy.Position, p.at.ListedAt}
+		p.at.Listing, p.at.Copy = false, readerCopy{p.columnsID(), p.table.HasKey(), p.at.Copy.Position, p.at.ListedAt}
 	}
 	return err
 }

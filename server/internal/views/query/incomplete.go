@@ -1,6 +1,7 @@
 package query
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -14,7 +15,8 @@ import (
 // the key of a failed row is known, so it may belong to any answer whose conditions admit that key.
 // A statement reads an incomplete view through #permitted, to which SQLite passes those conditions. It
 // fails when it reaches the place of the row. So lookups and joins by other keys, the pages before the
-// row, and other tenants' rows are answered. An event without a key fails everything but lookups.
+// row, and other tenants' rows are answered. An event without a key fails everything but lookups;
+// see suspects.go for those.
 
 // findIncomplete marks the views that may fail the statement.
 func (r *run) findIncomplete(db *schema.DB) error {
@@ -38,24 +40,25 @@ func (c *permittedCursor) findFailure(keyArgs []sqlite3.Value) (err error) {
 		return nil
 	}
 	sql, args := "SELECT *"+failedRows+"AND position <= ?3", []any{c.run.at}
-	streams, isLookup := keyRanges{allKeys}, false
-	if t.permitted != nil {
-		streams = t.permitted.streams
-	}
+	streams, lookup := t.permitted.streamRanges(), -1
 	for i, how := range []byte(c.plan.comparisons) {
 		switch {
 		case keyArgs[i].Type() != sqlite3.TEXT:
 		case how == ofTenant:
 			streams = streams.within(tenantStreams(t.Tenants, keyRanges{prefixRange(keyArgs[i].Text() + t.Tenants.End)})...)
 		default:
-			sql, args = sql+" AND +key "+operators[how]+" ?", append(args, keyArgs[i].Text())
-			isLookup = isLookup || how == equal
+			if sql, args = sql+" AND +key "+operators[how]+" ?", append(args, keyArgs[i].Text()); how == equal {
+				lookup = i
+			}
 		}
 	}
-	if !isLookup {
-		if c.failed, err = t.eventWithoutKey(db, streams, c.run.at); c.failed != nil || err != nil {
-			return c.fail(err)
-		}
+	if lookup < 0 {
+		c.failed, err = t.eventWithoutKey(db, streams, c.run.at)
+	} else {
+		c.failed, err = c.run.eventMeantFor(db, t, keyArgs[lookup].Text())
+	}
+	if c.failed != nil || err != nil {
+		return c.fail(err)
 	}
 	for ranges := c.keys; len(ranges) > 0 && c.failed == nil && err == nil; {
 		var next keyRange
@@ -78,10 +81,12 @@ func (c *permittedCursor) checkFailure() error {
 	return c.fail(nil)
 }
 
-// fail returns err, or else ends the statement because of c.failed.
+// fail ends the statement with err, or else because of c.failed.
 func (c *permittedCursor) fail(err error) error {
 	if err == nil {
 		err = c.table.errIncomplete(c.failed)
+	}
+	if !errors.As(err, new(sqlite3.ErrorCode)) { // those pass through SQLite
 		c.run.fail(err)
 	}
 	return err

@@ -95,6 +95,7 @@ type table struct {
 	used      bool
 
 	incomplete bool // for this caller, who does not allow that; see incomplete.go
+	suspects   suspects
 
 	horizonKnown bool // see horizonOf
 	virtualScans int

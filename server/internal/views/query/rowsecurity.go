@@ -67,6 +67,14 @@ func (p *permitted) ranges() keyRanges {
 	return p.keys
 }
 
+// streamRanges is like ranges for its streams.
+func (p *permitted) streamRanges() keyRanges {
+	if p == nil {
+		return keyRanges{allKeys}
+	}
+	return p.streams
+}
+
 // id tells parts apart; "" for a whole view.
 func (p *permitted) id() string {
 	if p == nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -180,6 +181,7 @@ func (g *watchGroup) runRound(ctx context.Context) error {
 		}
 		q.Consistency.AtLeast, _ = x.engine.Head()
 	}
+	catalog := x.catalogs.Latest()
 	err := x.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, took time.Duration) error {
 		if g.basis, g.took, g.stopsAt = newBasis(r), took, r.at; r.clock || q.FailOnWarning {
 			g.stopsAt = 0 // now() would go back, or the warning is refused
@@ -187,19 +189,19 @@ func (g *watchGroup) runRound(ctx context.Context) error {
 		return g.publish(result)
 	})
 	if errors.Is(err, firn.ErrProgram) && g.stopsAt > 0 {
-		return g.runStopped(ctx, q, err)
+		return g.runStopped(ctx, q, err, catalog)
 	}
 	return err
 }
 
 // runStopped answers as of the last answer, since a failure rules out a newer one. That still shows
 // erasures. It returns the failure if the past is not kept, or has failed too.
-func (g *watchGroup) runStopped(ctx context.Context, q firn.SQLQuery, failure error) error {
+func (g *watchGroup) runStopped(ctx context.Context, q firn.SQLQuery, failure error, failedIn *schema.Catalog) error {
 	g.fail(failure, func(r request) bool { return r.has == digest{} }) // a first answer must be current
 	q.At = firn.PositionPoint(g.stopsAt)
 	err := g.executor.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, _ time.Duration) error {
 		g.basis = newBasis(r)
-		g.basis.at = r.sight
+		g.basis.at, g.basis.catalog = r.sight, failedIn // a repair may have come since
 		why := fmt.Sprintf("the watch has stopped at position %d until this is repaired: %v", r.at, failure)
 		result.Warnings = append(result.Warnings, firn.SQLWarning{Kind: firn.WarnIncomplete, Message: why})
 		return g.publish(result)

@@ -63,7 +63,7 @@ CREATE TABLE #pending (source INTEGER PRIMARY KEY, key TEXT, stream TEXT, revisi
 
 // #remembered has the state that the event at a revision has left. A row is folded again from its sources,
 // without computing their keys. So only the states that a rule has used are kept, and the latest of each
-// stream, whose key is the highest revision.
+// stream, whose key is the highest revision. failure is NULL if an erased event has gone into the state.
 const createRemembered = `
 CREATE TABLE #remembered (stream TEXT, key INTEGER, revision INTEGER, state BLOB, failure TEXT, PRIMARY KEY (stream, key)) WITHOUT ROWID;`
 

@@ -170,7 +170,10 @@ func (b *build) dropRoutes(stream string, from, end firn.Revision) error {
 
 // addSources records the keys of old events, such as those that a raised limit has brought back.
 func (b *build) addSources(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
-	return b.eachKept(ctx, s, stream, from, end, func(e *definition.Entry) error { return b.restoreSource(ctx, e) })
+	return b.eachKept(ctx, s, stream, from, end, func(e *definition.Entry) error {
+		e.Partial = from > 0
+		return b.restoreSource(ctx, e)
+	})
 }
 
 // eachKept calls use for the kept events among some revisions of a stream.

@@ -58,6 +58,7 @@ func (b *build) memoryAt(stream string, revision firn.Revision) (*definition.Mem
 	sql := b.Statement("SELECT revision, state, failure FROM #remembered WHERE stream = ? AND key <= ? ORDER BY key DESC LIMIT 1")
 	err := b.db.Each(sql, func(stmt *sqlite3.Stmt) {
 		m.Revision, m.State, m.Failure = firn.Revision(stmt.ColumnInt64(0)), stmt.ColumnBlob(1, nil), stmt.ColumnText(2)
+		m.Erased = stmt.ColumnType(2) == sqlite3.NULL
 	}, stream, int64(revision))
 	if err != nil || len(m.State) == 0 {
 		return m, err
@@ -72,7 +73,11 @@ func (b *build) memoryAt(stream string, revision firn.Revision) (*definition.Mem
 func (b *build) storeMemories(before *definition.Memory, entries []*definition.Entry) error {
 	store := func(conflict string, key firn.Revision, e *definition.Entry) error {
 		sql := b.Statement("INSERT OR " + conflict + " INTO #remembered VALUES (?, ?, ?, ?, ?)")
-		return b.db.Run(sql, e.Stream, int64(key), int64(e.Memory.Revision), e.Memory.State, e.Memory.Failure)
+		var failure any = e.Memory.Failure
+		if e.Memory.Erased {
+			failure = nil
+		}
+		return b.db.Run(sql, e.Stream, int64(key), int64(e.Memory.Revision), e.Memory.State, failure)
 	}
 	var kept *definition.Memory
 	for _, e := range entries {

@@ -179,19 +179,6 @@ func (b *build) sourcesIn(s engine.Sight, stream string, from, end firn.Revision
 		key := stmt.ColumnText(0)
 		byKey[key] = append(byKey[key], source{schema.SourceID(stmt.ColumnInt64(1)), stream, firn.Revision(stmt.ColumnInt64(2))})
 	}
-	err := b.db.Each(b.Statement("SELECT key, position, revision FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), add, stream, int64(from), int64(end))
-	if err != nil {
-		return nil, 0, err
-	}
-	logged := b.Statement("SELECT key, position, revision FROM #source_log WHERE position >= ? AND position < ?")
-	for position, err := range s.Positions(stream, from, end, b.Position) {
-		if err == nil {
-			err = b.db.Each(logged, add, b.SourceAt(position), b.SourceAt(position+1))
-		}
-		if err != nil {
-			return nil, 0, err
-		}
-		revisions++
-	}
-	return byKey, revisions, nil
+	revisions, err := b.EachSource(b.db, s.Positions(stream, from, end, b.Position), stream, from, end, add)
+	return byKey, revisions, err
 }

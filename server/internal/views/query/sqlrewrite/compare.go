@@ -215,6 +215,9 @@ func (r *rewriter) columnWithNumber(p purpose, column, number *operand) {
 	r.wantText(number.value)
 	findsKey := column.isKey() && p == forEquality && (number.kind == integerKind || number.is(isWhole))
 	pagesByKey := column.isKey() && number.parameter != nil
+	if findsKey && !pagesByKey && number.constant && number.kind == integerKind {
+		number.add(toText) // SQLite would do so too, but tells a virtual table only the number
+	}
 	if !findsKey && !pagesByKey && !column.loose {
 		r.refuse(number.node, "write CAST("+r.show(column.node)+" AS decimal), declare it with another type, or compare it with text in quotes",
 			"the text %s is compared with the number %s", r.show(column.node), r.show(number.node))
