@@ -8,6 +8,6 @@ const sqlFunctions = "avg count group_concat max min string_agg sum total " +
 	"now date time datetime julianday strftime timediff unixepoch local utc " +
 	"json json_array json_array_length json_extract json_group_array json_group_object json_insert json_object json_quote " +
 	"json_remove json_replace json_set json_type json_valid " +
-	"coalesce ifnull iif nullif typeof json_each json_tree generate_series"
+	"coalesce ifnull iif nullif pg_input_is_valid typeof json_each json_tree generate_series"
 
 func (*sqlPage) Functions() string { return sqlFunctions }

@@ -181,6 +181,24 @@ personal: [{type: Set, subject: person, replace: {/name: ""}}]`), firn.Any))
 	}
 }
 
+func TestStoppedFeedKeepsAnErasedRowOfANewVersion(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "people", []byte(`{upcaster: people,
+tags: [{type: Set, key: person, value: /person}], personal: [{type: Set, subject: person, replace: {/name: ""}}]}`), firn.Any))
+	const view = "view: bills\ncategory: bill\ncolumns: {name: text, total: integer}\non:\n  Set: "
+	n.define(view + "merge")
+	n.append("bill-1", `Set {"person": "ann", "name": "ann", "total": 1}`)
+	n.append("bill-2", `Set {"person": "bob", "name": "bob"}`)
+	m := &mirror{node: n, name: "bills", stops: true}
+	m.catchUp()
+	n.define(view + "$event.data | .total *= 1")
+	check(n.erase(firn.EraseRequest{Subject: "person:ann"}))
+	if m.read(-1); m.stopped == nil || m.text(2) != `[["bill-1","",1],["bill-2","bob",null]]` {
+		t.Errorf("the copy has %s, and %v", m.text(2), m.stopped)
+	}
+}
+
 func TestFeedRemovesARowThatAnErasureFails(t *testing.T) {
 	t.Parallel()
 	n := start(t)

@@ -116,7 +116,7 @@ func TestLookupFailsForAnEventThatPointsToItsKey(t *testing.T) {
 	n.define(`{view: places, category: pay, key: $event.position` + sum)
 	n.define(`{view: recalled, category: pay, remember: {Paid: . // $event.data.to}, key: $remembered | ascii_upcase` + sum)
 	n.define(`{view: moves, category: move, each: '{who: $event.data.to, n: -$event.data.n}', key: $item.who` + sum)
-	n.define(`{view: lines, category: order, each: '$event.data[]', replace: "true", key: '"\($event.stream)/\($item)"'` + sum)
+	n.define(`{view: lines, category: order, each: '$event.data[]', replace: $event.type == "Paid", key: '"\($event.stream)/\($item)"'` + sum)
 	first := n.append("pay-1", `Paid {"to": "ann", "n": "1"}`, `Paid {"to": "ann", "n": "9,00"}`) - 1
 	n.append("pay-2", `Paid {"to": "bob", "n": "1"}`)
 	n.append("move-1", `Paid {"to": "ann", "n": 1}`, `Paid {"to": "ann", "n": "9"}`, `Paid {"to": "bob", "n": 1}`)

@@ -35,8 +35,8 @@ func TestKeyOfAnEarlierEvent(t *testing.T) {
 
 	// The first Returned has lost its member, and the answer says so.
 	n.change("loan-1", firn.Truncate{Before: 1})
-	n.wantRest(all, `[["ann",1,4.00],["bob",0,0.00]]`)
-	if v := n.view("books_out"); v.Keyless != 1 || !strings.HasPrefix(v.FirstKeyless, "loan-1/1 ") {
+	n.want(all, `[["ann",1,4.00],["bob",0,0.00]]`)
+	if v := n.view("books_out"); v.Keyless != 0 || v.FirstTruncated != "loan-1" {
 		t.Errorf("the view is %+v", v)
 	}
 }

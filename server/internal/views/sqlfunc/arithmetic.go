@@ -52,8 +52,15 @@ type computation func(c calculator, ctx sqlite3.Context, args []sqlite3.Value)
 // placesMax is beyond the range of a real.
 const placesMax = 400
 
-// quotientMagnitudeMax leaves a quotient that is cut to 50 digits more places than an answer shows.
-const quotientMagnitudeMax = 30
+// losesPlaces reports whether a quotient lacks some of the places that an answer shows. One that is not
+// exact may have been cut to half the digits.
+func losesPlaces(x decimal.Fraction, exact bool) bool {
+	const places = 20
+	if exact {
+		return !x.Ends() && x.Magnitude() > decimal.LongDigits-places
+	}
+	return x.Magnitude() > decimal.LongDigits/2-places
+}
 
 // inRange reports whether a number is neither too small nor too large.
 func inRange(x decimal.Fraction) bool {
@@ -82,7 +89,7 @@ func (c calculator) result(ctx sqlite3.Context, x decimal.Fraction, exact bool) 
 	switch {
 	case c.arithmetic == Real || !inRange(x):
 		c.fail("the result %v"+outsideRange, x.Long().Shortened(decimal.Digits))
-	case !exact && c.arithmetic == Exact, (!exact || !x.Ends()) && x.Magnitude() > quotientMagnitudeMax:
+	case !exact && c.arithmetic == Exact, losesPlaces(x, exact):
 		c.fail("a result of about %v needs more than %d digits; round its operands, or CAST measurements to real", x.Long().Shortened(decimal.Digits), decimal.LongDigits)
 	default:
 		c.resultNumber(ctx, number{typ: longType, long: x})

@@ -49,7 +49,8 @@ func TestLimitsOfOperators(t *testing.T) {
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
 	db.want(`_firn_exact_add(9999999999999.99, 0.0001), _firn_exact_add(9223372036854775807, 1)`, `9999999999999.9901 9223372036854775808`)
 	db.refuses(`_firn_exact_add(1e100, 1)`, `100 digits`)
-	db.want(`_firn_quotients_add(1e100, 1) = 1e100`, `1`)
+	db.refuses(`_firn_quotients_add(1e100, 1)`, `100 digits`)
+	db.want(`_firn_quotients_add(1, 1e-100) = 1`, `1`)
 	const amounts = ` FROM (SELECT value AS cents, value / 100.0 AS net FROM generate_series(1, 5000000, 997))`
 	db.want(`sum(round(_firn_mul(_firn_div(net, 12), 3), 2) <> (cents + 2) / 4 / 100.0)`+amounts, `0`)
 }
