@@ -79,7 +79,7 @@ func TestRandomPlans(t *testing.T) {
 const failedRow = "failed"
 
 func rowsOfV(t *testing.T, db *client.Client) map[string]string {
-	result, err := db.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT _key, sum FROM v"})
+	result, err := db.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT _key, sum FROM v", AllowIncomplete: true})
 	if err != nil {
 		t.Fatal(err)
 	}

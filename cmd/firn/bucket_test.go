@@ -119,6 +119,9 @@ func TestBucket(t *testing.T) {
 		t.Errorf("a removal that was declined: %+v", r)
 	}
 	o.terminal = false
+	if err := o.Close(); err != nil { // or it would write to its history again
+		t.Fatal(err)
+	}
 	o.want(0, `"removed":true`, "bucket", "delete", url, first, "--yes", "--force")
 	o.want(exitNotFound, "holds no history", "bucket", "delete", url, first, "--yes", "--force")
 	o.want(0, `{"ok":true,`, "bucket", "verify", url)

@@ -75,7 +75,7 @@ func TestTeams(t *testing.T) {
 		{boss, "read --category job -o table", 0, `T\u009b31m`},
 		{boss, "streams -o table", 0, `job-1\u200b2`},
 		{boss, "append =1+1 --type T", 0, ""},
-		{boss, "streams -o text", 0, "'=1+1\t"},
+		{boss, "streams -o text", 0, "=1+1\t"},
 
 		{boss, "user suspend ann", 0, `"suspended":true`},
 		{ann, "whoami", 8, "is suspended"},

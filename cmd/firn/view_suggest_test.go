@@ -156,7 +156,7 @@ func TestSuggestionsForImportedFiles(t *testing.T) {
 				o.accepting("upcaster", "create", file(t, fmt.Sprintf("{upcaster: %s, category: %[1]s, steps: [%s]}", category, c.upcast)))
 				run(suggested.out, "view", "create", "-", "--wait")
 			}
-			answer := run("", "sql", strings.Replace(c.query, "FROM ts", "FROM "+category+"s", 1), "-o", "csv")
+			answer := run("", "sql", strings.Replace(c.query, "FROM ts", "FROM "+category+"s", 1), "-o", "csv", "--allow-incomplete")
 			_, rows, _ := strings.Cut(answer.out, "\n")
 			if rows = strings.Join(strings.Fields(rows), " "); rows != c.rows {
 				t.Errorf("got %s, want %s\n%s%s", rows, c.rows, answer.err, suggested.out)

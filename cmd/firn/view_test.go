@@ -112,7 +112,7 @@ func TestWatchPrints(t *testing.T) {
 		last     string
 		warnings int
 	}{
-		{false, "}\n" + `{"columns":["n"],"types":[null],"rows":[[1]],"position":7,"views":{"v":{"version":2,"failed":1}},"warnings":[{"kind":"failed_rows","message":"firn view failures v"}]}` + "\n", 1},
+		{false, "}\n" + `{"columns":["n"],"types":[null],"rows":[[1]],"position":7,"views":{"v":{"version":2,"failed":1}},"warnings":[{"kind":"incomplete","message":"firn view failures v"}]}` + "\n", 1},
 		{true, clearScreen + "N\n1\n(1 row at position 7)\n", 2},
 	} {
 		r := new(builders).run(t, c.terminal, "sql", "SELECT n FROM v", "--watch")
