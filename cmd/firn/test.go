@@ -35,7 +35,7 @@ Notes on standard error point out likely mistakes that the schemas or the tests'
 reveal, such as a misspelt field or type.
 
 The exit status is 1 if a test fails or a likely mistake is not accepted, and 2 if a file
-is invalid or there are no tests.`,
+is invalid or there are neither tests nor named queries.`,
 		Example: `  firn test firn
   firn test firn --run refund`,
 		Args: cmdline.Args("DIR"),
@@ -62,7 +62,7 @@ is invalid or there are no tests.`,
 			}
 			return c.local(cmd, func(s *session) error {
 				err := runTests(s, set, selected, queries, accepted)
-				if len(tests) == 0 { // after the notes and the queries, which need no test
+				if len(tests) == 0 && len(queries) == 0 { // after the notes, which need no test
 					return usage("%s contains no tests; see firn docs guides/testing for an example", words[0])
 				}
 				return err
@@ -80,12 +80,15 @@ func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*na
 	if err != nil {
 		return err
 	}
+	failed := uint64(len(results))
+	if len(tests) == 0 && len(queries) > 0 && failed == 0 {
+		results = append(results, scenario.Result{Test: "the named queries", File: queries[0].Place, OK: true, Failures: []scenario.Failure{}})
+	}
 	for i := range results {
 		if err := s.printTest(&results[i]); err != nil {
 			return err
 		}
 	}
-	failed := uint64(len(results))
 	for result, err := range scenario.Run(s.ctx, tests, parallel) {
 		if err != nil {
 			return err

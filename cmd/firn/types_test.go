@@ -111,10 +111,10 @@ func TestWrongQueriesFailTheTests(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	const correct = "-- name: share\n-- params: zone text, n integer\nSELECT 100 / count(*) FROM pays WHERE zone = :zone AND cents > :n\n"
-	c.ok("test", withQueries(t, correct, paysView, paysTest))
+	c.ok("test", withQueries(t, correct, paysView))
 	const wrong = "-- name: ungrouped\nSELECT count(*), zone FROM pays;\n-- name: sorted\n-- params: by text\nSELECT zone FROM pays ORDER BY :by"
-	r := c.run("", "test", withQueries(t, wrong, paysView, paysTest))
-	for _, part := range []string{"the column zone is neither in GROUP BY", "CASE :by WHEN"} {
+	r := c.run("", "test", withQueries(t, wrong, paysView))
+	for _, part := range []string{"the column zone is neither in GROUP BY", "ORDER BY :by has no effect", "CASE :by WHEN"} {
 		if !strings.Contains(r.out, part) {
 			t.Errorf("%q is missing: %s", part, r.out)
 		}

@@ -123,6 +123,18 @@ def test_rows_are_read_into_any_class(either: Any, cls: type) -> None:
     assert misfit.value.field == "/open"
 
 
+def test_a_float_does_not_round_a_decimal_column(db: Firn) -> None:
+    @dataclass
+    class Amount:
+        x: float
+
+    for exact in ("4 * 1234567890123.45 * 1000.001", "1234567890123.45 * 1.0000001"):
+        with pytest.raises(DecodeError, match="round a value of the column 'x'; write CAST"):
+            db.rows(Statement(f"SELECT {exact} AS x", into=Amount))
+    held = "SELECT CAST(10 AS decimal) / 3 AS x UNION ALL VALUES (0.10), (1e20)"
+    assert db.rows(Statement(held, into=Amount)) == [Amount(10 / 3), Amount(0.1), Amount(1e20)]
+
+
 def test_wrong_calls_are_refused(db: Firn) -> None:
     with pytest.raises(TypeError, match="the statement is a str"):
         db.rows("SELECT 1")  # type: ignore[arg-type]

@@ -96,6 +96,9 @@ func (n *node) wantAnswer(q firn.SQLQuery, want map[string]string) {
 	if want["plan"] != "" {
 		parts["plan"] = fmt.Sprint(result.Rows)
 	}
+	if unwanted := want["noplan"]; unwanted != "" && strings.Contains(parts["plan"], unwanted) {
+		n.t.Errorf("%s has %s", q.SQL, parts["plan"])
+	}
 	for what, got := range whole {
 		if want[what] != "" && got != want[what] {
 			n.t.Errorf("%.300s %v, at %v: %s\n got %s\nwant %s", q.SQL, q.Args, q.At, what, got, want[what])

@@ -4,6 +4,7 @@ from base64 import b64decode
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from decimal import Decimal
+from functools import partial
 from typing import Any, NoReturn
 
 from ._answers import readable
@@ -84,7 +85,18 @@ def _parsers_for(cls: type, kinds: dict[str, str | None]) -> dict[str, _Parser]:
             parsers[name] = lambda cell: {0: False, 1: True}.get(cell, cell)
         elif kind in _PARSERS and (kind == "blob" or object in members or Any in members):
             parsers[name] = _PARSERS[kind]
+        elif kind in ("decimal", None) and float in members and Decimal not in members:
+            parsers[name] = partial(_unless_rounded, name)
     return parsers
+
+
+def _unless_rounded(name: str, cell: Any) -> Any:
+    """The many places of a quotient may be lost, as in a real column, but not its cents."""
+    is_rounded = type(cell) is Decimal and Decimal(repr(float(cell))) != cell
+    if is_rounded and (cell.adjusted() >= 13 or cell.as_tuple().exponent >= -12):
+        advice = "write CAST(… AS decimal) and read a Decimal, or CAST(… AS real) to round"
+        raise _error(f"a float would round a value of the column {name!r}; {advice}", "/" + name)
+    return cell
 
 
 def _instance(cls: type, cells: Json, index: int) -> Any:

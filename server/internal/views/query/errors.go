@@ -112,6 +112,9 @@ func describe(sql string, err error) string {
 	if misspelt, ok := errors.AsType[*misspeltColumnError](err); ok {
 		text += fmt.Sprintf("; did you mean %s?", misspelt.meant)
 	}
+	if text == "integer overflow" { // which only abs reports
+		return "abs(-9223372036854775808) is out of range for an integer; CAST its argument to decimal"
+	}
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}

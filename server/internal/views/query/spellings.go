@@ -35,7 +35,8 @@ var postgresSpellings = []struct{ pattern, instead string }{
 	{`\b(left|right) ?\(`, `substr(text, 1, n) for the start, or substr(text, -n) for the end`},
 	{`\b(position|strpos) ?\(`, `instr(text, part)`},
 	{`\bsplit_part ?\(`, `substr with instr, as in substr(text, instr(text, '-') + 1)`},
-	{`\bsubstring ?\([^(),]* (from|for)\b|\btrim ?\( ?(both|leading|trailing)\b`, `substr(text, start, length), or trim, ltrim or rtrim(text, characters)`},
+	{`\bsubstring ?\([^(),]* (from|for)\b`, `substr(text, start, length)`},
+	{`\btrim ?\( ?(both|leading|trailing)\b`, `trim, ltrim or rtrim(text, characters), with a comma`},
 	{`\bfetch (first|next)\b|\blimit all\b`, `LIMIT 10 OFFSET 20, or LIMIT -1 for all rows`},
 	{`\blateral\b`, `a subquery in the column list, or a window function; json_each needs no LATERAL`},
 	{`\b(rollup|cube|grouping sets) ?\(`, `one SELECT for each grouping, joined by UNION ALL`},
@@ -60,6 +61,7 @@ func spellingAdvice(sql string) (advice string) {
 	for _, s := range postgresSpellings {
 		pattern := regexp.MustCompile(s.pattern)
 		if found := pattern.FindString(text); found != "" {
+			found, _, _ = strings.Cut(found, "(")
 			advice += fmt.Sprintf("; instead of PostgreSQL's %.40s, write %s", strings.Trim(found, " ([?'$"), s.instead)
 			text = pattern.ReplaceAllString(text, " ") // so that a more general pattern does not match it too
 		}

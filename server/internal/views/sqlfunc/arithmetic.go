@@ -28,7 +28,7 @@ const (
 
 // computingFunctions have a variant for each [Arithmetic].
 var computingFunctions = []string{
-	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivFloored, Mod, Avg, Abs, Floor, Ceiling,
+	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivEvenly, DivFloored, Mod, Avg, Abs, Floor, Ceiling,
 	"sum", "total", "mod", "pow", "power", "round", "trunc",
 }
 

@@ -2,6 +2,7 @@ package sqlfunc
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -23,6 +24,24 @@ const (
 	ToInteger = "_firn_integer" // drops a fraction
 	ToWhole   = "_firn_whole"   // fails for a fraction
 )
+
+// The functions that return an integer, unless SQLite would silently take another one for it.
+const (
+	Limit    = "_firn_limit"
+	Offset   = "_firn_offset"
+	Step     = "_firn_step"     // of generate_series
+	Distance = "_firn_distance" // of lag and lead
+)
+
+// countExcept makes a function that fails on NULL, and on the integers from low to high.
+func countExcept(low, high int64, name, advice string) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		ctx.ResultValue(args[0])
+		if n := args[0].Int64(); args[0].Type() == sqlite3.NULL || low <= n && n <= high {
+			s.fail("%s is %s; %s", name, cmp.Or(args[0].Text(), "NULL"), advice)
+		}
+	}
+}
 
 // CastType is a type that CAST accepts.
 type CastType struct {

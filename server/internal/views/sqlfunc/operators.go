@@ -22,6 +22,7 @@ const (
 const (
 	DivDecimal = "_firn_div_decimal" // keeps the remainder
 	DivUntyped = "_firn_div_untyped" // likewise, but integers that leave none give an integer
+	DivEvenly  = "_firn_div_evenly"  // likewise, but integers that leave one fail
 	DivFloored = "_firn_div_floored" // floor(a / b) of integers, as an integer
 )
 
@@ -41,6 +42,7 @@ var (
 	division       = &operator{"/", true, divideIntegers, decimal.Fraction.Quo, divideReals}
 
 	untypedDivision  = &operator{"/", true, divideEvenly, decimal.Fraction.Quo, divideReals}
+	evenDivision     = &operator{"/", true, divideEvenly, decimal.Fraction.Quo, divideReals}
 	flooredDivision  = &operator{"/", true, divideDown, decimal.Fraction.Quo, divideReals}
 	decimalDivision  = &operator{"/", true, nil, decimal.Fraction.Quo, divideReals}
 	decimalRemainder = &operator{"%", true, nil, decimal.Fraction.Mod, math.Mod}
@@ -103,6 +105,10 @@ func (o *operator) compute(c calculator, ctx sqlite3.Context, a, b number) {
 	if a.typ == sqlite3.INTEGER && b.typ == sqlite3.INTEGER && o.integers != nil {
 		if result, fits := o.integers(a.integer, b.integer); fits {
 			ctx.ResultInt64(result)
+			return
+		}
+		if o == evenDivision && a.integer%b.integer != 0 {
+			c.fail("%v / %v leaves a remainder, and is then multiplied; write CAST(x AS integer) / %[2]v for buckets, or x / %[2]v.0 for an exact result", a, b)
 			return
 		}
 		if c.arithmetic == Real {

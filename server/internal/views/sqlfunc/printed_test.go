@@ -20,19 +20,23 @@ func TestPrinted(t *testing.T) {
 		{`%*.*f %d`, []string{`5`, `2`, `1.005`, `7`}, ` 1.01 7`},
 		{`%.2e %.3g %f %.20f`, []string{`2.675`, `2.675`, `0.0000005`, `0.1`}, `2.68e+00 2.68 0.000001 0.10000000000000000000`},
 	} {
-		sql := "printf(" + Format + "('" + c.format + "')"
-		for i, value := range c.values {
-			sql += fmt.Sprintf(", %s('%s', %d, %s, NULL)", Printed, c.format, i+1, value)
-		}
-		db.want(sql+")", "'"+c.want+"'")
+		db.want(printf(c.format, c.values...), "'"+c.want+"'")
 	}
+}
+
+func printf(format string, values ...string) string {
+	sql := fmt.Sprintf("printf(%s('%s', 1, %d)", Format, format, len(values))
+	for i, value := range values {
+		sql += fmt.Sprintf(", %s(1, %d, %s, NULL)", Printed, i, value)
+	}
+	return sql + ")"
 }
 
 func TestFixedAgreesWithSQLite(t *testing.T) {
 	ours, theirs := replaced(t), builtin(t)
 	for _, options := range []string{"", ".0", ".2", "12.3", "-12.3", "012.3", "+.2", " .2", ",.2", ",15.2", "+012.2", "-+9.2", ".", "l"} {
 		for _, value := range []string{"0", "7", "-1234567.25", "123456.75", "NULL", "'3.25'"} {
-			ours.want(fmt.Sprintf("%s('%%%sf', 1, %s, NULL)", Printed, options, value), theirs.eval(fmt.Sprintf("printf('%%%sf', %s)", options, value)))
+			ours.want(printf("%"+options+"f", value), theirs.eval(fmt.Sprintf("printf('%%%sf', %s)", options, value)))
 		}
 	}
 }

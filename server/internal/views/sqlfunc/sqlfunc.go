@@ -12,6 +12,7 @@ package sqlfunc
 import (
 	"bytes"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -102,6 +103,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createVariants(Mul, 2, multiplication.call),
 		createVariants(Div, 2, division.call),
 		createVariants(DivUntyped, 2, untypedDivision.call),
+		createVariants(DivEvenly, 2, evenDivision.call),
 		createVariants(DivFloored, 2, flooredDivision.call),
 		createVariants(DivDecimal, 2, decimalDivision.call),
 		createVariants(Mod, 2, remainder.call),
@@ -122,8 +124,10 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createVariants("power", 2, pow),
 		create("log", 2, logToBase),
 		create(Finite, 1, finite),
-		create(Format, 1, format),
+		create(Format, 3, format),
 		create(Printed, 4, printed),
+		createWith(sqlite3.INNOCUOUS, PrintedAgain, 4, printed),
+		create(Formatted, 2, formatted),
 		create(DecimalText, 2, decimalText),
 		create(Text, 1, toText),
 		create(Quote, 1, quote),
@@ -152,6 +156,10 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(ToReal, 1, toReal),
 		create(ToInteger, 1, toInteger(true)),
 		create(ToWhole, 1, toInteger(false)),
+		create(Limit, 1, countExcept(math.MinInt64, -2, "LIMIT", "use a number of rows, or -1 for all, as in coalesce(:n, -1)")),
+		create(Offset, 1, countExcept(math.MinInt64, -1, "OFFSET", "use 0 for the first page")),
+		create(Step, 1, countExcept(0, 0, "the step of generate_series", "use a positive or a negative number")),
+		create(Distance, 1, countExcept(math.MinInt64, math.MinInt64, "the offset of lag or lead", "use a number of rows")),
 		create(ToNumber, 1, toNumber),
 		create(TryNumber, 1, tryNumber),
 		create(ToTruth, 1, convertToTruth),

@@ -21,11 +21,11 @@ type Statement struct {
 
 	failure error // see [Statement.Err]
 
-	places       []seenValues // by their number in the statement
-	modifiers    memo[modifier]
-	zones        memo[*time.Location]
-	fixedOptions memo[[]string]
-	castTypes    memo[CastType]
+	places    []seenValues // by their number in the statement
+	modifiers memo[modifier]
+	zones     memo[*time.Location]
+	formats   map[int]*parsedFormat // by the place of their printf
+	castTypes memo[CastType]
 
 	// Memory that each call uses again.
 	buffer []byte

@@ -26,11 +26,14 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	function := exactOperators[e.Op]
 	dividesSum := e.Op == ast.OpDiv && result.isInteger() && result.summed && !r.truncated[e]
 	switch {
+	case r.bucketed[e] && (dividesSum || result.kind == numberKind):
+		function = sqlfunc.DivEvenly
 	case dividesSum && r.floored[e]:
 		function = sqlfunc.DivFloored
 	case dividesSum: // PostgreSQL keeps the remainder of a sum, and of no other integer
 		function, result.kind, result.float = sqlfunc.DivDecimal, fractionKind, true
 	case x.isInteger() && y.isInteger() && cannotFail(e.Op, y):
+		r.safe[e] = true
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
 		function, result.real, result.quotient = sqlfunc.SubDays, false, true
@@ -43,6 +46,28 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	result.quotient = result.quotient || e.Op == ast.OpDiv && !result.isInteger()
 	r.operatorToCall(e, call(result.arithmetic().Variant(function)))
 	return r.calculated(e, result, e.Op == ast.OpDiv, operand{value: x, node: e.X}, operand{value: y, node: e.Y})
+}
+
+// noteBuckets finds the divisions in x / 10 * 10 and ms / 1000 / 60 * 60. Their author may rely on the
+// remainder being dropped, or on its being kept.
+func (r *rewriter) noteBuckets(quotient, factor ast.Expr) {
+	if e, ok := unparenthesized(quotient).(*ast.BinaryExpr); ok && e.Op == ast.OpDiv && r.isWholeConstant(e.Y) && r.isWholeConstant(factor) {
+		r.bucketed[e] = true
+		r.noteBuckets(e.X, e.Y)
+	}
+}
+
+func (r *rewriter) isWholeConstant(e ast.Expr) bool {
+	r.spend(1)
+	switch e := unparenthesized(e).(type) {
+	case *ast.BinaryExpr:
+		return exactOperators[e.Op] != "" && r.isWholeConstant(e.Y) && r.isWholeConstant(e.X)
+	case *ast.BindParam:
+		return argumentValue(r.argument(e)).kind == integerKind
+	case *ast.Literal:
+		return e.Kind == ast.LitInteger
+	}
+	return false
 }
 
 // calculated returns the value of an expression that calls a function of its [sqlfunc.Arithmetic]. A real
@@ -112,13 +137,24 @@ func (v value) mayBeLong() bool {
 
 // checkSeries prepares the arguments of generate_series, which SQLite cuts to integers.
 func (r *rewriter) checkSeries(args []operand) {
-	const stop = 1 // which need not be whole
+	const stop, step = 1, 2
 	for i, arg := range args {
-		if i == stop {
+		switch i {
+		case stop: // which need not be whole
 			r.wantReal(arg)
-		} else {
+		case step:
+			r.wantCount(arg, sqlfunc.Step, isEmpty)
+		default:
 			r.wantWhole(arg)
 		}
+	}
+}
+
+// wantCount is wantWhole with a check of the number. The planner needs to see a constant, so that is
+// checked only if it has the suspect content.
+func (r *rewriter) wantCount(o operand, check string, suspect content) {
+	if r.wantWhole(o); o.node != nil && (!o.constant || !o.isInteger() || o.is(suspect)) {
+		r.wrap(o.node, call(check))
 	}
 }
 

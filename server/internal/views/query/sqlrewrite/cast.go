@@ -55,6 +55,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		return value{kind: integerKind, affinity: true}
 	case firn.TextColumn:
 		r.asText(e.X, x.value)
+		r.safe[e] = true
 		return value{kind: textKind, affinity: true, collated: x.collated}
 	case firn.BlobColumn:
 		r.asJSONText(e.X, x.value)

@@ -31,6 +31,7 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		return
 	}
 	x, y := left.operands[0], right.operands[0]
+	r.checkChain(e, y.value)
 	if a, b := r.resolved[x.node], r.resolved[y.node]; a != nil && b != nil && a.source == b.source && x.kind == y.kind {
 		x.column, y.column = false, false // no join, so no index is at stake
 	}

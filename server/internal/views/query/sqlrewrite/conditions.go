@@ -46,7 +46,7 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
 		return r.appendTerms(r.appendTerms(terms, and.X), and.Y)
 	}
-	t, computedUntil := term{Expr: e}, 0
+	t, computedUntil, safeUntil := term{Expr: e}, 0, 0
 	var first *source
 	ast.Walk(e, func(n ast.Node) bool {
 		r.spend(stepsPerValue)
@@ -56,12 +56,15 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 			t.hasSubquery = true
 			return false
 		case f == nil || f.source == nil:
-			if r.parsed[n] || r.mayFail(n) {
+			if r.safe[n] {
+				safeUntil = max(safeUntil, n.End())
+			} else if r.parsed[n] || r.mayFail(n) {
 				computedUntil = max(computedUntil, n.End())
 			}
 			return true
 		case n.Pos() < computedUntil || f.computes || r.parsed[n] && !f.indexed:
 			t.column, t.isIndexed = r.query.SQL[n.Pos():n.End()], f.indexed
+		case n.Pos() < safeUntil: // where it selects by no index
 		case f.indexed || f.hidden || f.source.counting != nil && f.kind != jsonKind:
 			t.isFixed = true
 		}
@@ -71,8 +74,35 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 	return append(terms, t)
 }
 
-var safeFunctions = strings.Fields(`coalesce glob ifnull instr json_extract json_type json_valid length like lower matches nullif
-	pg_input_is_valid substr trim typeof upper`)
+var safeFunctions = strings.Fields(`coalesce concat concat_ws glob ifnull instr json_extract json_type json_valid length like lower
+	ltrim matches nullif pg_input_is_valid replace rtrim substr trim typeof upper`)
+
+// readsAnyTime reports whether a date function succeeds in each row. A shift can leave the calendar, as it
+// does from 9999-12-31, but not from the time of an event.
+func (r *rewriter) readsAnyTime(args []operand) bool {
+	isRecent, isShifted := true, false
+	for _, o := range args {
+		if f := r.resolved[o.node]; o.constant {
+			isShifted = isShifted || o.is(isOtherDate)
+		} else if o.kind != timeKind || o.loose {
+			return false
+		} else if f == nil || f.source == nil || f.source.counting == nil || f.folded != "time" {
+			isRecent = false
+		}
+	}
+	return isRecent || !isShifted
+}
+
+// computes reports whether any part of a result column may fail.
+func (r *rewriter) computes(e ast.Expr) (fails bool) {
+	ast.Walk(e, func(n ast.Node) bool {
+		r.spend(1)
+		_, isSubquery := n.(*ast.SelectStmt)
+		fails = fails || !r.safe[n] && r.mayFail(n) || r.resolved[n] != nil && r.resolved[n].computes
+		return !isSubquery
+	})
+	return fails
+}
 
 // mayFail reports whether a node converts its operands, or computes with them.
 func (r *rewriter) mayFail(n ast.Node) bool {
@@ -80,6 +110,7 @@ func (r *rewriter) mayFail(n ast.Node) bool {
 		f := r.resolved[unparenthesized(e)]
 		return f == nil || f.kind == dynamicKind
 	}
+	isSafe := func(e ast.Expr) bool { return r.safe[unparenthesized(e)] || isValueLiteral(e) || isFixedText(e) }
 	switch n := n.(type) {
 	case *ast.CastExpr:
 		return true
@@ -88,10 +119,9 @@ func (r *rewriter) mayFail(n ast.Node) bool {
 	case *ast.FuncCall:
 		return !slices.Contains(safeFunctions, fold(n.Name.Name))
 	case *ast.BetweenExpr:
-		return isComputed(n.X)
+		return isComputed(n.X) && (!isSafe(n.X) || !isSafe(n.Lo) || !isSafe(n.Hi))
 	case *ast.BinaryExpr:
-		isOrder := n.Op == ast.OpLt || n.Op == ast.OpLe || n.Op == ast.OpGt || n.Op == ast.OpGe
-		return exactOperators[n.Op] != "" || isOrder && isComputed(n.X) && isComputed(n.Y)
+		return exactOperators[n.Op] != "" || isOrder(n.Op) && isComputed(n.X) && isComputed(n.Y) && (!isSafe(n.X) || !isSafe(n.Y))
 	}
 	return false
 }

@@ -36,6 +36,8 @@ const (
 	isSubsec                           // the modifier that adds a fraction to seconds
 	isWhole                            // a decimal that is bound as an integer
 	isMinusOne                         // the divisor with which an integer can overflow
+	isNegative                         // an integer below 0
+	isAboveOne                         // an integer
 	isLong                             // as a number, neither an integer nor a real holds it
 	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
 
@@ -51,6 +53,9 @@ func (v value) is(c content) bool { return v.content&c != 0 }
 
 // spellsScalar reports whether constant text is how JSON writes a number or a boolean.
 func (v value) spellsScalar() bool { return v.constant && v.is(isNumeral|isJSONBoolean) }
+
+// isBit reports whether the value is the constant 0 or 1.
+func (v value) isBit() bool { return v.constant && v.isInteger() && !v.is(isNegative|isAboveOne) }
 
 func (c content) when(condition bool) content {
 	if condition {
@@ -107,7 +112,8 @@ func layoutOf(text string) (layout, clock) {
 }
 
 func integerConstant(n int64) value {
-	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isMinusOne.when(n == -1) | isTimePrefix.when(1000 <= n && n <= 9999)}
+	size := isNegative.when(n < 0) | isMinusOne.when(n == -1) | isEmpty.when(n == 0) | isAboveOne.when(n > 1)
+	return value{kind: integerKind, constant: true, content: size | isTimePrefix.when(1000 <= n && n <= 9999)}
 }
 
 var fractionConstant = value{kind: fractionKind, constant: true, float: true}

@@ -37,7 +37,7 @@ func (r *rewriter) checkDays(column operand, dates ...operand) bool {
 		ok = ok && areDays(column.value, date.value) && (hasRange || !column.indexed)
 	}
 	if ok {
-		r.wrap(column.node, wrapper{"iif(", fmt.Sprintf(" BETWEEN '190' AND '21' OR %s(%s) NOTNULL, %[2]s, NULL)", sqlfunc.OrderTime, name)})
+		r.wrap(column.node, wrapper{"iif(", fmt.Sprintf(" BETWEEN '190' AND '21' OR %s(%s) NOTNULL, %[2]s, NULL)", sqlfunc.ToTime, name)})
 		r.parsed[column.node] = true
 	}
 	return ok

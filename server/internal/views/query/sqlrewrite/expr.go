@@ -100,12 +100,31 @@ func (r *rewriter) condition(e ast.Expr, s *scope) { r.wantTruth(e, r.expr(e, s)
 
 // wantTruth converts a condition. To SQLite, the text 'true' is false.
 func (r *rewriter) wantTruth(e ast.Node, v value) {
+	if x, ok := e.(ast.Expr); ok && v.isNumber() && isValueLiteral(x) && !v.isBit() {
+		r.refuseNumberAsCondition(e)
+	}
 	if v.mayBeText() {
 		r.wrap(e, call(sqlfunc.ToTruth))
 		r.parsed[e] = true
 	} else {
 		r.plain(e, v)
 	}
+}
+
+func (r *rewriter) refuseNumberAsCondition(e ast.Node) {
+	r.refuse(e, "repeat the comparison, or write x IN (1, 2)", "the number %s is used as a condition", r.show(e))
+}
+
+// checkChain refuses 100 < x < 200 and a = b = c, in which SQLite compares the result of the first comparison.
+func (r *rewriter) checkChain(e *ast.BinaryExpr, last value) {
+	first, ok := e.X.(*ast.BinaryExpr)
+	if ok && (isOrder(first.Op) && isOrder(e.Op) || first.Op == ast.OpEq && last.kind != booleanKind && !last.isBit()) {
+		r.refuse(e, "join two comparisons with AND, or use BETWEEN", "%s compares the result of a comparison, which is 0 or 1", r.show(e))
+	}
+}
+
+func isOrder(op ast.Operator) bool {
+	return op == ast.OpLt || op == ast.OpLe || op == ast.OpGt || op == ast.OpGe
 }
 
 func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
@@ -139,6 +158,9 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpLt, ast.OpLe, ast.OpGt, ast.OpGe:
 		r.comparison(e, forOrder, s)
 		return truthValue
+	case ast.OpMul:
+		r.noteBuckets(e.X, e.Y)
+		r.noteBuckets(e.Y, e.X)
 	}
 	x, y := r.expr(e.X, s), r.expr(e.Y, s)
 	collated := x.collated || y.collated
@@ -210,7 +232,9 @@ func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 	defer func() { r.alternatives-- }()
 	result := truthValue
 	for i, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
-		r.wantTruth(o.node, o.value)
+		if r.wantTruth(o.node, o.value); o.parameter != nil && o.kind == integerKind && !o.isBit() {
+			r.refuseNumberAsCondition(o.node)
+		}
 		if !o.is(isAlwaysTrue) && !r.matchesArgument(o.node) {
 			continue
 		}

@@ -53,7 +53,7 @@ func failure(message string) wrapper {
 // show returns a part of the statement for a message, and a parameter with its argument.
 func (r *rewriter) show(n ast.Node) string {
 	const bytesMax = 60
-	if p, ok := n.(*ast.BindParam); ok {
+	if p, ok := n.(*ast.BindParam); ok && r.argument(p) != nil {
 		return fmt.Sprintf("%.*s (%.*q)", bytesMax, p.Raw, bytesMax, ArgumentText(r.argument(p)))
 	}
 	text := r.query.SQL[n.Pos():n.End()]

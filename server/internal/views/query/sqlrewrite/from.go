@@ -61,9 +61,9 @@ func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows rela
 	r.spend(stepsPerValue * len(rows.columns))
 	src := &source{relation: relation{columns: make([]field, len(rows.columns)), keys: rows.keys, counting: rows.counting, search: rows.search}, name: fold(name), ref: ref, scope: s}
 	for i, c := range rows.columns {
-		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
+		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src, original: c.copies}
 		src.columns[i].column = true
-		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.mayFail(unparenthesized(c.expr))
+		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.computes(c.expr)
 		if c.form == itemForm && !ref.HasArgs { // its JSON comes from a condition, and is not marked
 			src.columns[i].form = nativeForm
 		}

@@ -78,6 +78,9 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if fold(f.Name.Name) == "json_extract" {
 		v.extracted = f
 	}
+	if v.kind > booleanKind && slices.Contains(safeFunctions, fold(f.Name.Name)) {
+		r.safe[f] = true
+	}
 	v.moved = r.moves.of(f, args, v)
 	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
 	return v
@@ -88,6 +91,7 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 	name := fold(f.Name.Name)
 	if v, ok := timeResult(name, args); ok {
 		r.checkModifiers(name, args)
+		r.safe[f] = r.readsAnyTime(args)
 		r.plainArguments(args)
 		return v
 	}
@@ -111,7 +115,7 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		}
 		return anyOf(append(results, args...))
 	case "lag", "lead":
-		r.wantWhole(args[1:min(2, len(args))]...)
+		r.distanceInRows(f, args[1:min(2, len(args))]...)
 		return either(first.value, anyOf(args[min(2, len(args)):]))
 	case "nth_value":
 		r.wantWhole(args[1:]...)
@@ -179,7 +183,7 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 			r.replace(spanOf(f.Name), sqlfunc.LikeCall)
 		}
 	case "format", "printf":
-		r.printf(first, args[1:])
+		r.printf(f, first, args[1:])
 	case "json_array", "json_group_array", "json_group_object", "json_object", "json_quote":
 		for _, arg := range args {
 			r.asJSON(arg)

@@ -19,7 +19,7 @@ type grouping struct {
 
 // checkGrouping refuses a column that may differ within a group, in some result columns or in others.
 func (r *rewriter) checkGrouping(p *part, groups, columns []field, others []ast.Expr) {
-	if r.picksRow(p.scope.aggregates) {
+	if r.picksRow(p) {
 		return
 	}
 	g := r.groupingBy(groups, p.scope)
@@ -62,15 +62,17 @@ func (r *rewriter) checkDistinct(p *part) {
 }
 
 // picksRow reports whether there is exactly one min or max. SQLite then promises the values of the
-// row that has it.
-func (r *rewriter) picksRow(aggregates []*ast.FuncCall) bool {
-	extremes := map[string]bool{}
-	for _, f := range aggregates {
+// row that has it. Unless it is selected and reads a column, they were hardly meant.
+func (r *rewriter) picksRow(p *part) bool {
+	extremes, isMeant := map[string]bool{}, false
+	for _, f := range p.scope.aggregates {
 		if name := fold(f.Name.Name); name == "min" || name == "max" {
 			extremes[r.spelling(f)] = true
+			isSelected := f.Pos() < p.query.Columns[len(p.query.Columns)-1].End()
+			isMeant = isMeant || isSelected && (&grouping{rewriter: r, scope: p.scope}).varyingIn(f.Args[0]) != nil
 		}
 	}
-	return len(extremes) == 1
+	return len(extremes) == 1 && isMeant
 }
 
 // groupingBy follows keys and equalities from the terms of a GROUP BY.

@@ -125,7 +125,9 @@ func ordinal(term ast.Expr, columns []field) int {
 func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 	f := field{value: r.expr(term, p.scope), expr: term}
 	f.copies = r.resolved[bare(term)]
-	r.wantColumn("GROUP BY", term, true)
+	if isLabel := len(p.query.GroupBy) > 1 && r.onlyColumnSpelled(term, p.columns) >= 0; !isLabel {
+		r.wantColumn("GROUP BY", term, true)
+	}
 	if i := ordinal(term, p.columns); i >= 0 {
 		f = p.columns[i]
 		r.valueColumn(&p.columns[i], f.isUnsortedMix())

@@ -100,6 +100,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
 		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, matched: map[ast.Node]int{},
 		parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
+		safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{},
 		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
 	}
 	answer := r.selectStmt(stmt, &scope{}, asAnswer, nil)
@@ -137,6 +138,7 @@ type rewriter struct {
 	matched   map[ast.Node]int    // the place of what reads JSON for [rewriter.checkMatch]
 	places    int                 // how many there are at which values meet
 	parsed    map[ast.Node]bool   // the expressions whose text must be a time or a boolean
+	safe      map[ast.Node]bool   // the computations that succeed for any value of their operands
 	moves     moves
 	dataReads []DataRead
 	tokens    []token.Token // nil until they are needed
@@ -148,6 +150,7 @@ type rewriter struct {
 	readsArgument bool                      // more of it than its [Shape] has decided something
 	truncated     map[ast.Expr]bool         // the expressions whose fraction is not wanted
 	floored       map[ast.Expr]bool         // the arguments of floor
+	bucketed      map[ast.Expr]bool         // the divisions that [rewriter.noteBuckets] has found
 	wanted        map[ast.Node]digitsWanted // of what reads JSON
 	readings      map[ast.Node]*reading
 }

@@ -181,7 +181,11 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 		switch x, only := left.operands[0], rows[1].operands[0]; {
 		case only.parameter == nil || !only.is(isList) || x.kind == jsonKind:
 		case only.kind == jsonKind:
-			r.wrap(list[0], wrapper{"SELECT " + sqlfunc.Item + "(value) FROM json_each(", ")"}.around(markItems(true)))
+			item := sqlfunc.Item + "(value)"
+			if x.isNumber() && !x.loose && !x.constant { // like the argument of =, each must be a number
+				item = sqlfunc.ToNumber + "(" + sqlfunc.TryBoolean + "(" + item + "))"
+			}
+			r.wrap(list[0], wrapper{"SELECT " + item + " FROM json_each(", ")"}.around(markItems(true)))
 			rows[1] = subqueryRow(list[0], []field{{value: itemValue(jsonItem)}})
 		default:
 			r.refuse(only.node, "pass a list, or "+listAdvice, "the argument of IN, %s, is a single string, not a list", r.show(only.node))

@@ -130,7 +130,9 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 		r.wantColumns(w, true)
 	}
 	if q.Limit != nil {
-		r.wantWhole(r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer)...)
+		counts := r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer)
+		r.wantCount(counts[0], sqlfunc.Limit, isNegative)
+		r.wantCount(counts[1], sqlfunc.Offset, isNegative)
 	}
 	if q.Distinct == ast.DistinctDistinct {
 		for i := range p.columns {

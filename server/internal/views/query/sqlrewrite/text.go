@@ -45,22 +45,21 @@ func (r *rewriter) asJSON(o operand) {
 	}
 }
 
-// printf has the numbers rounded as decimals. That repeats the format, which is only safe for a
-// literal, a parameter or a column.
-func (r *rewriter) printf(format operand, values []operand) {
-	text, isKnown := r.repeated(format.node.(ast.Expr))
-	if isKnown = isKnown && format.kind == textKind; isKnown {
-		r.wrap(format.node, call(sqlfunc.Format))
-	} else {
-		text = "NULL"
-		r.asJSONText(format.node, format.value)
+// printf has the format checked, and the numbers rounded as decimals.
+func (r *rewriter) printf(f *ast.FuncCall, format operand, values []operand) {
+	r.places++
+	r.asJSONText(format.node, format.value)
+	r.wrap(format.node, wrapper{sqlfunc.Format + "(", fmt.Sprintf(", %d, %d)", r.places, len(values))})
+	printed := sqlfunc.Printed
+	if !format.constant {
+		printed = sqlfunc.PrintedAgain
 	}
 	for i, v := range values {
 		places := "NULL"
 		if v.kind == decimalKind {
 			places = strconv.Itoa(v.places)
 		}
-		r.spend(stepsPerValue * len(text))
-		r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ", " + places + ")"})
+		r.wrap(v.node, wrapper{fmt.Sprintf("%s(%d, %d, ", printed, r.places, i), ", " + places + ")"})
 	}
+	r.wrap(f, wrapper{sqlfunc.Formatted + "(", fmt.Sprintf(", %d)", r.places)})
 }

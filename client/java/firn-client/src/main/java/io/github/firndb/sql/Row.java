@@ -87,12 +87,19 @@ public final class Row {
     return read(column, Json::asUuid);
   }
 
-  /** Returns the double that is nearest to a number. A real may be infinite. */
+  /** Returns a number, unless a double would round more than the many places of a quotient. */
   public double getDouble(String column) {
     if (hasType(column, REAL) && getJson(column).isString()) {
       return Double.parseDouble(getString(column));
     }
-    return getBigDecimal(column).doubleValue();
+    BigDecimal exact = getBigDecimal(column);
+    double nearest = exact.doubleValue();
+    boolean mayRound = hasType(column, REAL) || (exact.scale() > 12 && Math.abs(nearest) < 1e13);
+    if (!mayRound && BigDecimal.valueOf(nearest).compareTo(exact) != 0) {
+      throw new IllegalArgumentException(
+          "a double would round the column " + column + "; use getBigDecimal, or CAST it to real");
+    }
+    return nearest;
   }
 
   /** Returns a blob. */

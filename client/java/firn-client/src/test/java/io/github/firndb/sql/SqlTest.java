@@ -77,6 +77,16 @@ class SqlTest {
   }
 
   @Test
+  void doublesDoNotRoundAmounts() {
+    Row row =
+        db.sql("SELECT 4 * 1234567890123.45 * 1000.001 AS big, CAST(10 AS decimal) / 3 AS third")
+            .rows()
+            .single();
+    assertThat(row.getDouble("third")).isEqualTo(10 / 3.0);
+    assertThatThrownBy(() -> row.getDouble("big")).hasMessageContaining("CAST it to real");
+  }
+
+  @Test
   void gettersNeverGuess() {
     Row row =
         db.sql("SELECT :none AS absent, 1.5 AS half, 'abcd' AS word")
