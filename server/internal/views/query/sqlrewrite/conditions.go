@@ -46,6 +46,10 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
 		return r.appendTerms(r.appendTerms(terms, and.X), and.Y)
 	}
+	return append(terms, r.termOf(e))
+}
+
+func (r *rewriter) termOf(e ast.Expr) term {
 	t, computedUntil, safeUntil := term{Expr: e}, 0, 0
 	var first *source
 	ast.Walk(e, func(n ast.Node) bool {
@@ -71,7 +75,7 @@ func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
 		t.isFixed, first = t.isFixed || first != nil && first != f.source, f.source // a join
 		return false
 	})
-	return append(terms, t)
+	return t
 }
 
 var safeFunctions = strings.Fields(`coalesce concat concat_ws glob ifnull instr json_extract json_type json_valid length like lower
@@ -80,28 +84,12 @@ var safeFunctions = strings.Fields(`coalesce concat concat_ws glob ifnull instr 
 // readsAnyTime reports whether a date function succeeds in each row. A shift can leave the calendar, as it
 // does from 9999-12-31, but not from the time of an event.
 func (r *rewriter) readsAnyTime(args []operand) bool {
-	isRecent, isShifted := true, false
-	for _, o := range args {
-		if f := r.resolved[o.node]; o.constant {
-			isShifted = isShifted || o.is(isOtherDate)
-		} else if o.kind != timeKind || o.loose {
-			return false
-		} else if f == nil || f.source == nil || f.source.counting == nil || f.folded != "time" {
-			isRecent = false
-		}
-	}
-	return isRecent || !isShifted
-}
-
-// computes reports whether any part of a result column may fail.
-func (r *rewriter) computes(e ast.Expr) (fails bool) {
-	ast.Walk(e, func(n ast.Node) bool {
-		r.spend(1)
-		_, isSubquery := n.(*ast.SelectStmt)
-		fails = fails || !r.safe[n] && r.mayFail(n) || r.resolved[n] != nil && r.resolved[n].computes
-		return !isSubquery
+	isShifted := slices.ContainsFunc(args, func(o operand) bool { return o.constant && o.is(isOtherDate) })
+	return !slices.ContainsFunc(args, func(o operand) bool {
+		f := r.resolved[o.node]
+		isOfEvent := f != nil && f.source != nil && f.source.counting != nil && f.folded == "time"
+		return !o.constant && (o.kind != timeKind || o.loose || isShifted && !isOfEvent)
 	})
-	return fails
 }
 
 // mayFail reports whether a node converts its operands, or computes with them.

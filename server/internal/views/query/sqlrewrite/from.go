@@ -60,10 +60,16 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows relation) {
 	r.spend(stepsPerValue * len(rows.columns))
 	src := &source{relation: relation{columns: make([]field, len(rows.columns)), keys: rows.keys, counting: rows.counting, search: rows.search}, name: fold(name), ref: ref, scope: s}
+	first := make(map[string]int, len(rows.columns))
 	for i, c := range rows.columns {
-		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src, original: c.copies}
+		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
-		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.computes(c.expr)
+		if j, ok := first[c.folded]; !ok {
+			first[c.folded] = i
+		} else if c.copies == nil || c.copies != rows.columns[j].copies {
+			src.columns[j].ambiguous = true
+		}
+		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.termOf(c.expr).column != ""
 		if c.form == itemForm && !ref.HasArgs { // its JSON comes from a condition, and is not marked
 			src.columns[i].form = nativeForm
 		}

@@ -115,7 +115,9 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		}
 		return anyOf(append(results, args...))
 	case "lag", "lead":
-		r.distanceInRows(f, args[1:min(2, len(args))]...)
+		if len(args) > 1 {
+			r.distanceInRows(f, args[1])
+		}
 		return either(first.value, anyOf(args[min(2, len(args)):]))
 	case "nth_value":
 		r.wantWhole(args[1:]...)

@@ -12,7 +12,7 @@ type field struct {
 	expr       ast.Expr    // of a result column; nil if it comes from a star
 	source     *source     // of a column in FROM
 	copies     *field      // the column in FROM that a result column merely repeats
-	original   *field      // what a column in FROM copies inside its subquery
+	ambiguous  bool        // its subquery has another column of this name
 	inStar     *starColumn // of a result column that comes from a star
 	hidden     bool        // from any star
 	computes   bool        // in its subquery, in a way that may fail
@@ -20,16 +20,6 @@ type field struct {
 	eitherSide bool        // it has the merged column's value where a RIGHT JOIN finds no row
 	joined     []*field    // the columns of keys that USING compares with its keys
 	kept       bool        // an expression may rely on its form
-}
-
-// isAmbiguous reports whether its subquery has another column of its name, which may have other values.
-func (f *field) isAmbiguous() bool {
-	for i := range f.source.columns {
-		if other := &f.source.columns[i]; other != f && other.folded == f.folded && (f.original == nil || other.original != f.original) {
-			return true
-		}
-	}
-	return false
 }
 
 // relation is a table, or the result of a SELECT.
@@ -102,7 +92,7 @@ func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
 		}
 		if f != nil {
 			r.resolved[e], f.kept = f, true
-			if f.source != nil && f.isAmbiguous() {
+			if f.ambiguous {
 				r.refuse(e, "give them different names with AS", "the subquery has several columns named %.64s", f.name)
 			}
 			if f.form == itemForm {

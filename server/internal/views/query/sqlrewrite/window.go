@@ -46,19 +46,15 @@ func (r *rewriter) window(w *ast.WindowDef, heirs []*ast.WindowDef, s *scope) {
 	}
 }
 
-// distanceInRows prepares the second argument of lag or lead, if there is one. SQLite's lag cannot look
-// ahead, but its lead can look back.
-func (r *rewriter) distanceInRows(f *ast.FuncCall, distance ...operand) {
-	for _, o := range distance {
-		if hasDefault := len(f.Args) > 2; hasDefault { // which SQLite returns for a distance of NULL
-			r.wantCount(o, sqlfunc.Distance, 0)
-		} else {
-			r.wantWhole(o)
-		}
-		if fold(f.Name.Name) == "lag" && (!o.constant || !o.isInteger() || o.is(isNegative)) {
-			r.replace(spanOf(f.Name), "lead")
-			r.wrap(o.node, wrapper{"(-(", "))"})
-		}
+// distanceInRows prepares the second argument of lag or lead. SQLite's lag cannot look ahead, but its
+// lead can look back.
+func (r *rewriter) distanceInRows(f *ast.FuncCall, o operand) {
+	if r.wantWhole(o); len(f.Args) > 2 && !isValueLiteral(f.Args[1]) { // for NULL, SQLite would return the default
+		r.wrap(o.node, call(sqlfunc.Distance))
+	}
+	if fold(f.Name.Name) == "lag" && (!o.constant || !o.isInteger() || o.is(isNegative)) {
+		r.replace(spanOf(f.Name), "lead")
+		r.wrap(o.node, wrapper{"(-(", "))"})
 	}
 }
 
