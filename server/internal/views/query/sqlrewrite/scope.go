@@ -12,6 +12,7 @@ type field struct {
 	expr       ast.Expr    // of a result column; nil if it comes from a star
 	source     *source     // of a column in FROM
 	copies     *field      // the column in FROM that a result column merely repeats
+	ambiguous  bool        // its subquery has another column of this name
 	inStar     *starColumn // of a result column that comes from a star
 	hidden     bool        // from any star
 	computes   bool        // in its subquery, in a way that may fail
@@ -91,6 +92,9 @@ func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
 		}
 		if f != nil {
 			r.resolved[e], f.kept = f, true
+			if f.ambiguous {
+				r.refuse(e, "give them different names with AS", "the subquery has several columns named %.64s", f.name)
+			}
 			if f.form == itemForm {
 				r.wrap(e, itemReader(f))
 				return itemValue(f.selected())

@@ -46,6 +46,18 @@ func (r *rewriter) window(w *ast.WindowDef, heirs []*ast.WindowDef, s *scope) {
 	}
 }
 
+// distanceInRows prepares the second argument of lag or lead. SQLite's lag cannot look ahead, but its
+// lead can look back.
+func (r *rewriter) distanceInRows(f *ast.FuncCall, o operand) {
+	if r.wantWhole(o); len(f.Args) > 2 && !isValueLiteral(f.Args[1]) { // for NULL, SQLite would return the default
+		r.wrap(o.node, call(sqlfunc.Distance))
+	}
+	if fold(f.Name.Name) == "lag" && (!o.constant || !o.isInteger() || o.is(isNegative)) {
+		r.replace(spanOf(f.Name), "lead")
+		r.wrap(o.node, wrapper{"(-(", "))"})
+	}
+}
+
 // namedWindows walks a WINDOW clause, once the windows of all calls are known.
 func (r *rewriter) namedWindows(named []*ast.WindowDef, s *scope) {
 	all := slices.Concat(named, s.windows)
