@@ -112,6 +112,9 @@ func describe(sql string, err error) string {
 	if misspelt, ok := errors.AsType[*misspeltColumnError](err); ok {
 		text += fmt.Sprintf("; did you mean %s?", misspelt.meant)
 	}
+	if text == "malformed JSON" {
+		return text + ": a JSON function or operator got other text; keep only the rows WHERE json_valid(x), and write -> instead of ->> before another step"
+	}
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}

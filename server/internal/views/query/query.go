@@ -254,7 +254,7 @@ func (x *Executor) awaitViews(ctx context.Context, r *run) error {
 
 // answer runs the statement in the reader's snapshot.
 func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
-	r.functions = sqlfunc.Statement{Now: r.now, Clock: r.asked}
+	r.functions = sqlfunc.Statement{SQL: r.SQL, Now: r.now, Clock: r.asked}
 	if r.words == shortScan {
 		r.functions.BeforeMatch = r.countMatch
 	}

@@ -99,6 +99,8 @@ func IsTimePrefix(text string) bool {
 func tryNumber(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if n, ok := s.read(args[0]); ok {
 		s.resultNumber(ctx, n)
+	} else if text := args[0].RawText(); isBoolean(text) { // which another use has spelled out
+		ctx.ResultBool(text[0] == 't')
 	} else {
 		ctx.ResultValue(args[0])
 	}

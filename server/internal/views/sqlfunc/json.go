@@ -11,11 +11,10 @@ import (
 // SQLite rounds a long number while it reads JSON. The operator -> keeps the digits, so these
 // functions take its result and do the rest of the work.
 const (
-	// JSONValue(x -> path) is x ->> path. With a place as its second argument, it fails if the values
-	// there would miss each other, as 7 and "7" do.
+	// JSONValue(x -> path) is x ->> path. It may have a place and spells, as [Match] does.
 	JSONValue = "_firn_json_value"
 
-	// JSONText is [JSONValue] for a value that becomes text. A number keeps the digits that it has in JSON.
+	// JSONText is [JSONValue] for a value that becomes text. Numbers and booleans keep their spelling.
 	JSONText = "_firn_json_text"
 
 	// JSONReal is [ToReal] of [JSONValue], in one call.
@@ -28,6 +27,9 @@ const (
 // ToJSON(x) is x, for SQLite's functions that build JSON. A fraction is JSON with its digits.
 const ToJSON = "_firn_to_json"
 
+// Array(json) is its argument, and fails if that is no array.
+const Array = "_firn_array"
+
 // JSONOrder is the collation of JSON. Numbers are ordered by their values, all else by its text.
 const JSONOrder = "_firn_json"
 
@@ -36,8 +38,9 @@ const JSONSubtype = 'J'
 
 func jsonValue(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	text := args[0].RawText()
-	s.checkMatch(text, args[1:])
-	s.resultJSON(ctx, text)
+	if len(args) == 1 || !s.matchJSON(ctx, text, args[1].Int(), args[2].Bool(), nil) {
+		s.resultJSON(ctx, text)
+	}
 }
 
 func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
@@ -46,7 +49,7 @@ func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		whole, fraction, _ := bytes.Cut(text, []byte("."))
 		places := max(1, len(bytes.TrimRight(fraction, "0"))) // SQLite writes 9.5 and 20.0
 		s.resultText(ctx, append(s.buffer[:0], text[:len(whole)+len(".")+places]...))
-	case beginsWithDigit(withoutSign(text)) && IsLong(text):
+	case beginsWithDigit(withoutSign(text)) && IsLong(text), isBoolean(text):
 		s.resultText(ctx, append(s.buffer[:0], text...))
 	default:
 		s.resultJSON(ctx, text)
@@ -73,13 +76,21 @@ func toJSON(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 
 func jsonExtract(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	text := args[0].RawText()
-	s.checkMatch(text, args[1:])
 	isContainer := len(text) > 0 && (text[0] == '[' || text[0] == '{')
-	s.resultJSON(ctx, text)
+	jsonValue(s, ctx, args)
 	if isContainer {
 		ctx.ResultSubtype(JSONSubtype)
 	}
 }
+
+func array(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	if text := args[0].RawText(); text != nil && !bytes.HasPrefix(bytes.TrimSpace(text), []byte("[")) {
+		s.fail("json_array_length needs an array, not %.40s; keep only the rows WHERE json_type(x) = 'array'", text)
+	}
+}
+
+func isBoolean(json []byte) bool { return string(json) == "true" || string(json) == "false" }
 
 // resultJSON sets the SQL value of JSON that SQLite has written.
 func (s *Statement) resultJSON(ctx sqlite3.Context, text []byte) {

@@ -137,11 +137,12 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		c.CreateCollation(ByNumber, numbersFirst(bytes.Compare)),
 		c.CreateCollation(Instant, numbersFirst(CompareInstants)),
 
-		create(JSONValue, anyNumber, jsonValue),
+		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONValue, anyNumber, jsonValue),
 		create(JSONText, 1, jsonText),
 		create(JSONReal, 1, jsonReal),
 		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, anyNumber, jsonExtract),
 		createWith(keepsJSON, ToJSON, 1, toJSON),
+		create(Array, 1, array),
 		create(Items, 2, items),
 		createWith(keepsJSON, Item, 1, item),
 		create(ItemType, 2, itemType),
@@ -171,6 +172,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(TextBefore, 2, dayBound(-2, "")),
 		create(TextAfter, 2, dayBound(2, "\xff")),
 		create(CheckOrder, 2, checkOrder),
+		createWith(keepsJSON, Match, anyNumber, match),
 		create(Refuse, 2, refuse),
 
 		create("now", 0, now),

@@ -12,6 +12,7 @@ import (
 
 // Statement is what the functions share during one run of a statement.
 type Statement struct {
+	SQL   string    // as the user wrote it
 	Now   time.Time // the result of now()
 	Clock time.Time // 'now' in date functions; zero: the machine's clock at its first use
 

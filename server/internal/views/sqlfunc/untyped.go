@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,6 +28,11 @@ const (
 
 	// CheckOrder(x, place) is x. It fails if the place has both numbers and text that begins like one.
 	CheckOrder = "_firn_check_order"
+
+	// Match(x, place, spells, type, key) is x. It fails if values at the place would miss each other, as 7
+	// and "7" do, or be taken for one, as true and 1 are. The last three arguments are for json_each: whether
+	// a boolean becomes true or false, the type of x, and a key within which the values meet.
+	Match = "_firn_match"
 
 	// Refuse(x, message) fails, for a fault that matters only if a row reaches it.
 	Refuse = "_firn_refuse"
@@ -128,13 +134,15 @@ type seenValues struct {
 	hasNumbers bool
 	someText   string // that would be ordered otherwise as a number
 
-	// By the hash of a number or boolean in JSON, whether it was bare (1) or in quotes (2). A collision
-	// can only refuse values that are of both kinds anyway.
-	spellings *[4096]uint8
+	// By the hashes of a key and of a number or boolean, whether that was bare (1) or in quotes (2). A
+	// collision can only refuse values that are of both kinds anyway. The last two entries say whether 0
+	// and 1 were numbers (1) or booleans (2).
+	spellings map[uint8]*[spellingsMax + 2]uint8
 }
 
-func (s *Statement) seenAt(place sqlite3.Value) *seenValues {
-	n := place.Int()
+const spellingsMax = 4096
+
+func (s *Statement) seenAt(n int) *seenValues {
 	if n > len(s.places) {
 		s.places = append(s.places, make([]seenValues, n-len(s.places))...)
 	}
@@ -143,13 +151,18 @@ func (s *Statement) seenAt(place sqlite3.Value) *seenValues {
 
 // noteOrdered fails once a place has ordered some values as numbers, and others like them as text.
 func (s *Statement) noteOrdered(place sqlite3.Value, isNumber bool, text []byte) {
-	seen := s.seenAt(place)
-	if seen.hasNumbers = seen.hasNumbers || isNumber; seen.someText == "" {
+	seen := s.seenAt(place.Int())
+	if seen.hasNumbers = seen.hasNumbers || isNumber; seen.someText == "" && !s.isLabel(string(text)) {
 		seen.someText = string(text)
 	}
 	if seen.hasNumbers && seen.someText != "" {
 		s.fail("the text %.40q is ordered together with numbers; %s", seen.someText, castAdvice)
 	}
+}
+
+// isLabel reports whether the statement itself has put a text such as '6+' among numbers.
+func (s *Statement) isLabel(text string) bool {
+	return text != "" && !IsNumber(text) && strings.Contains(s.SQL, "'"+text+"'")
 }
 
 func checkOrder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
@@ -166,28 +179,71 @@ func checkOrder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-// checkMatch fails once a place has had the same JSON with and without quotes.
-func (s *Statement) checkMatch(json []byte, place []sqlite3.Value) {
-	if len(place) == 0 || len(json) == 0 {
+func match(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	var key []byte
+	if len(args) > 2 {
+		key = args[4].RawText()
+	}
+	switch n, isNumber := numberIn(args[0]); {
+	case len(args) > 2 && isBoolean(args[3].RawText()):
+		s.matchJSON(ctx, args[3].RawText(), args[1].Int(), args[2].Bool(), key)
+	case isNumber:
+		s.noteSpelling([]byte(n.String()), bare, args[1].Int(), key)
+	default:
+		s.noteSpelling(args[0].RawText(), inQuotes, args[1].Int(), key)
+	}
+}
+
+// matchJSON is [Match] for JSON. It reports whether it has set the result.
+func (s *Statement) matchJSON(ctx sqlite3.Context, json []byte, place int, spells bool, key []byte) bool {
+	switch {
+	case spells && isBoolean(json):
+		ctx.ResultText(string(json))
+		ctx.ResultSubtype(JSONSubtype)
+		return true
+	case len(json) > 0 && json[0] == '"':
+		s.noteSpelling(json[1:len(json)-1], inQuotes, place, key)
+	default:
+		s.noteSpelling(json, bare, place, key)
+	}
+	return false
+}
+
+const bare, inQuotes = 1, 2
+
+func (s *Statement) noteSpelling(text []byte, spelling uint8, place int, key []byte) {
+	if place == 0 || len(text) == 0 || !isBoolean(text) && !isPlainNumeral(text) {
 		return
 	}
-	var spelling uint8 = 1
-	if json[0] == '"' {
-		json, spelling = json[1:len(json)-1], 2
+	if bytes.IndexByte(text, '.') > 0 {
+		text = bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
 	}
-	hash := 0
-	for _, c := range json {
-		if isNumeric := c-'0' <= 9 || c == '.' || c == '-' && hash == 0; !isNumeric && string(json) != "true" && string(json) != "false" {
-			return
-		}
-		hash = 31*hash + int(c)
-	}
-	seen := s.seenAt(place[0])
+	seen, keyHash := s.seenAt(place), uint8(hash(key))
 	if seen.spellings == nil {
-		seen.spellings = new([4096]uint8)
+		seen.spellings = map[uint8]*[spellingsMax + 2]uint8{}
 	}
-	both := &seen.spellings[hash&(len(seen.spellings)-1)]
-	if *both |= spelling; *both == 1|2 {
-		s.fail("values such as %.40s occur in JSON both with and without quotes, and would not match each other; %s", json, castAdvice)
+	if seen.spellings[keyHash] == nil {
+		seen.spellings[keyHash] = new([spellingsMax + 2]uint8)
 	}
+	table, i := seen.spellings[keyHash], hash(text)%spellingsMax
+	if table[i] |= spelling; table[i] == 1|2 {
+		s.fail("numbers or booleans such as %.40s occur both with and without quotes, and would not match each other; %s", text, castAdvice)
+	}
+	if n := slices.Index([]string{"0", "1", "false", "true"}, string(text)); n >= 0 && spelling == bare {
+		if table[spellingsMax+n%2] |= 1 << (n / 2); table[spellingsMax+n%2] == 1|2 {
+			s.fail("%t and %d both occur in JSON, and would be taken for one value; write CAST(x AS text), or CAST(x AS boolean)", n%2 == 1, n%2)
+		}
+	}
+}
+
+func isPlainNumeral(text []byte) bool {
+	return !slices.ContainsFunc(withoutSign(text), func(c byte) bool { return c-'0' > 9 && c != '.' })
+}
+
+func hash(text []byte) (h uint) {
+	for _, c := range text {
+		h = 31*h + uint(c)
+	}
+	return h
 }

@@ -1,7 +1,6 @@
 package sqlrewrite
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/sqlc-dev/meyer/ast"
@@ -139,25 +138,16 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 			r.withText(p, first, o)
 		case first.kind == textKind:
 			r.withText(p, o, first)
-		case p == forEquality && first.extracted != nil && o.extracted != nil:
-			r.checkMatch(first.value, o.value)
-		case p == forOrder && first.kind == jsonKind && o.kind == jsonKind && !o.constant:
+		case p == forEquality && first.kind == dynamicKind && o.kind == dynamicKind:
+			if first.isExtracted() && o.isExtracted() || first.column && o.column {
+				r.checkMatch(first.value, o.value)
+			} else {
+				check := r.watch(sqlfunc.Match)
+				first.add(check)
+				o.add(check)
+			}
+		case first.kind == jsonKind && o.kind == jsonKind && !o.constant && (p == forOrder || !first.column && !o.column):
 			o.add(byJSON)
-		}
-	}
-}
-
-// checkMatch watches values of JSON that are told apart or joined, of which 7 would miss "7". It does so
-// where they are read, since a conversion at a join would cost its index.
-func (r *rewriter) checkMatch(values ...value) {
-	r.places++
-	place := r.places
-	for _, v := range values {
-		place = cmp.Or(r.matched[v.extracted], place)
-	}
-	for _, v := range values {
-		if v.extracted != nil {
-			r.matched[v.extracted] = place
 		}
 	}
 }
@@ -248,7 +238,11 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		} else if text.spellsScalar() {
 			o.convert(call(sqlfunc.BooleanText), textKind)
 		}
-	case o.item || !text.affinity && !o.column:
+	case text.affinity && !o.item: // SQLite converts it
+		o.extracted.root().spells = true
+	case !o.item && o.isExtracted() && r.isJoined(o, text):
+		o.extracted.root().isText = true
+	default:
 		o.convertToText()
 	}
 }

@@ -63,12 +63,18 @@ func (r *rewriter) noteExtraction(f *ast.FuncCall) {
 	}
 }
 
-// itemReader returns what restores a column of json_each. See [sqlfunc.Items].
-func itemReader(c *field) wrapper {
-	if c.folded == "type" {
-		return wrapper{sqlfunc.ItemType + "(", ", " + quoted(c.source.name) + ".atom)"}
+// itemReader returns what restores a column of json_each, once all its uses are known. See [sqlfunc.Items].
+func (r *rewriter) itemReader(c *field) wrapper {
+	table, x, key := quoted(c.source.name), c.extracted.root(), "''"
+	switch {
+	case c.folded == "type":
+		return wrapper{sqlfunc.ItemType + "(", ", " + table + ".atom)"}
+	case x.isPlain():
+		return call(sqlfunc.Item)
+	case !x.isShared && r.extraction(c.source.ref, "key").place > 0: // as in GROUP BY key, value
+		key = table + ".key"
 	}
-	return call(sqlfunc.Item)
+	return x.around(wrapper{sqlfunc.Match + "(", x.arguments() + ", " + table + ".type, " + key + ")"}.around(call(sqlfunc.Item)))
 }
 
 // itemValue returns the value of a column of json_each, once it is restored.
@@ -90,6 +96,10 @@ func (r *rewriter) readJSON() {
 	r.edits = nil
 	var outermost findings
 	for _, n := range r.jsonReads {
+		if c := r.resolved[n]; c != nil {
+			r.wrap(n, r.itemReader(c))
+			continue
+		}
 		wanted, function := r.wanted[n], sqlfunc.JSONValue
 		if ref, isTable := n.(*ast.TableRef); isTable {
 			outermost.wrap(ref.Args[0], markItems(wanted == exactNumber))
@@ -115,8 +125,8 @@ func (r *rewriter) readJSON() {
 			r.replace(spanOf(n.Name), `"->"`)
 		}
 		w := call(function)
-		if place := r.matched[n]; place > 0 && wanted == exactNumber {
-			w.after = fmt.Sprintf(", %d)", place)
+		if x := r.extraction(n, "").root(); wanted == exactNumber && !x.isPlain() {
+			w = x.around(wrapper{w.before, x.arguments() + ")"})
 		}
 		r.wrap(n, w)
 	}

@@ -160,7 +160,7 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 		r.asJSONText(e.X, x)
 		r.plain(e.Y, y)
 		r.readsJSON(e)
-		return value{kind: dynamicKind, form: longForm, collated: collated, extracted: e}
+		return value{kind: dynamicKind, form: longForm, collated: collated, extracted: r.extraction(e, "")}
 	}
 	r.wantWhole(operand{value: x, node: e.X}, operand{value: y, node: e.Y})
 	return value{kind: integerKind}

@@ -64,6 +64,9 @@ func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows rela
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
 		src.columns[i].computes = c.copies != nil && c.copies.computes || c.expr != nil && r.mayFail(unparenthesized(c.expr))
+		if c.item && ref.HasArgs {
+			src.columns[i].extracted = r.extraction(ref, c.folded)
+		}
 		if c.form == itemForm && !ref.HasArgs { // its JSON comes from a condition, and is not marked
 			src.columns[i].form = nativeForm
 		}
@@ -119,7 +122,7 @@ var tableFunctions = func() map[string]relation {
 	}
 	integer, text := value{kind: integerKind}, value{kind: textKind}
 	items := relation{columns: slices.Concat(
-		columns("key", value{kind: dynamicKind, item: true}, false), columns("value", jsonItem, false),
+		columns("key", value{kind: dynamicKind, item: true, otherNumbers: true}, false), columns("value", jsonItem, false),
 		columns("type", value{kind: textKind, form: itemForm}, false), columns("atom", jsonItem, false), columns("id parent", integer, false),
 		columns("fullkey path", text, false), columns("json", value{form: itemForm}, true), columns("root", value{}, true),
 	)}
@@ -174,6 +177,11 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 
 // joinByValue converts a column of USING to the form in which SQLite knows its equality.
 func (r *rewriter) joinByValue(c, other *field) {
+	if c.kind == dynamicKind && other.kind == textKind && (!c.item || c.folded != "key") {
+		if c.extracted.root().isText = true; !c.isExtracted() && !other.affinity || c.form == itemForm {
+			r.refuse(c.source.ref, "join with ON", "the column %.64s may have numbers on one side of the join, and has text on the other", c.name)
+		}
+	}
 	w := call(sqlfunc.Value)
 	if c.kind == decimalKind && c.affinity && other.mayBeText() { // with the affinity of the last SELECT, SQLite converts the text
 		w = wrapper{"(SELECT ", " UNION ALL SELECT CAST(0 AS NUMERIC) WHERE 0)"}.around(w)

@@ -76,7 +76,7 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	}
 	v := r.result(f, args).computed()
 	if fold(f.Name.Name) == "json_extract" {
-		v.extracted = f
+		v.extracted = r.extraction(f, "")
 	}
 	v.moved = r.moves.of(f, args, v)
 	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
@@ -184,12 +184,17 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		for _, arg := range args {
 			r.asJSON(arg)
 		}
+		if name == "json_group_object" { // SQLite would leave the row out
+			r.wrap(first.node, nullKeyCheck)
+		}
+	case "json_array_length":
+		r.arrayLength(f, args)
 	case "json_insert", "json_replace", "json_set":
 		r.asJSONText(first.node, first.value)
 		for _, arg := range args[1:] {
 			r.asJSON(arg)
 		}
-	case "->", "->>", "hex", "json", "json_array_length", "json_extract", "json_remove", "json_type", "json_valid", "octet_length", "unicode":
+	case "->", "->>", "hex", "json", "json_extract", "json_remove", "json_type", "json_valid", "octet_length", "unicode":
 		r.asJSONText(first.node, first.value)
 		r.plainArguments(args[1:])
 	case "quote":

@@ -98,7 +98,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	}
 	r := &rewriter{
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
-		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, matched: map[ast.Node]int{},
+		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, extractions: map[extractionAt]*extraction{},
 		parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
 		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
 	}
@@ -134,7 +134,6 @@ type rewriter struct {
 	findings
 	resolved  map[ast.Node]*field // what each name of a column refers to
 	arguments map[int]value       // by the number of their parameter
-	matched   map[ast.Node]int    // the place of what reads JSON for [rewriter.checkMatch]
 	places    int                 // how many there are at which values meet
 	parsed    map[ast.Node]bool   // the expressions whose text must be a time or a boolean
 	moves     moves
@@ -150,6 +149,7 @@ type rewriter struct {
 	floored       map[ast.Expr]bool         // the arguments of floor
 	wanted        map[ast.Node]digitsWanted // of what reads JSON
 	readings      map[ast.Node]*reading
+	extractions   map[extractionAt]*extraction
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.

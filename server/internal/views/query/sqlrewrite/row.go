@@ -33,6 +33,7 @@ const (
 func (o *operand) add(w wrapper) { o.conversion = w.around(o.conversion) }
 
 func (o *operand) convertToText() {
+	o.extracted.root().spells = true
 	if o.form != nativeForm {
 		o.add(call(sqlfunc.Text))
 	}

@@ -92,7 +92,7 @@ func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
 		if f != nil {
 			r.resolved[e], f.kept = f, true
 			if f.form == itemForm {
-				r.wrap(e, itemReader(f))
+				r.jsonReads = append(r.jsonReads, e)
 				return itemValue(f.selected())
 			}
 			return r.read(e, f.selected())

@@ -206,14 +206,19 @@ func (r *rewriter) valueColumn(c *field, needed bool) {
 
 // compound returns the columns of a UNION, INTERSECT or EXCEPT.
 func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part, recursive bool) relation {
+	compares := slices.ContainsFunc(stmt.Ops, func(op ast.CompoundOp) bool { return !op.All })
 	columns := slices.Clone(parts[0].columns)
 	for i := range columns {
+		if slices.ContainsFunc(parts, func(p part) bool { return i >= len(p.columns) }) {
+			return relation{columns: columns} // SQLite reports it
+		}
+		if compares {
+			r.matchParts(parts, i)
+			columns[i] = parts[0].columns[i]
+		}
 		r.spend(len(parts))
-		areKeys := !recursive && !slices.ContainsFunc(parts, func(p part) bool { return i >= len(p.columns) || p.columns[i].form != keyForm })
+		areKeys := !recursive && !slices.ContainsFunc(parts, func(p part) bool { return p.columns[i].form != keyForm })
 		for n, p := range parts {
-			if i >= len(p.columns) {
-				return relation{columns: columns} // SQLite reports it
-			}
 			r.valueColumn(&p.columns[i], !areKeys && p.columns[i].form > longForm)
 			if columns[i].form = min(columns[i].form, longForm); n > 0 {
 				columns[i].value = either(columns[i].value, p.columns[i].value)
@@ -221,12 +226,9 @@ func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part, recursive bool) 
 		}
 		columns[i].form = max(columns[i].form, keyForm.when(areKeys))
 	}
-	if slices.ContainsFunc(stmt.Ops, func(op ast.CompoundOp) bool { return !op.All }) {
+	if compares {
 		for i := range columns {
 			r.distinctColumn(&parts[0].columns[i], columns[i].value) // the leftmost collation counts
-			for _, p := range parts {
-				r.checkMatch(columns[i].value, p.columns[i].value)
-			}
 		}
 	}
 	if last := parts[len(parts)-1].query; last != nil {

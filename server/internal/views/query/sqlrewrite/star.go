@@ -36,7 +36,7 @@ func (r *rewriter) appendStar(columns []field, node *ast.Star, s *scope) []field
 			}
 			f := field{value: c.value, name: c.name, folded: c.folded, copies: &src.columns[i], inStar: &starColumn{field: &src.columns[i]}}
 			if c.form == itemForm {
-				f.value, f.inStar.conversion = itemValue(c.value), itemReader(f.copies)
+				f.value = itemValue(c.value)
 			}
 			columns, all.columns = append(columns, f), append(all.columns, f.inStar)
 		}
@@ -64,12 +64,15 @@ func (c *field) isColumn() bool {
 // listStars replaces the stars that have a converted column.
 func (r *rewriter) listStars() {
 	for _, all := range r.stars {
-		if !slices.ContainsFunc(all.columns, func(c *starColumn) bool { return c.conversion != wrapper{} }) {
+		if !slices.ContainsFunc(all.columns, func(c *starColumn) bool { return c.conversion != wrapper{} || c.form == itemForm }) {
 			continue
 		}
 		list := make([]string, len(all.columns))
 		for i, c := range all.columns {
 			r.spend(stepsPerValue*(1+len(c.name)) + len(c.source.columns))
+			if c.form == itemForm {
+				c.conversion = c.conversion.around(r.itemReader(c.field))
+			}
 			name := quoted(uniqueName(c.field))
 			list[i] = c.conversion.before + r.qualifier(c.field) + name + c.conversion.after + " AS " + name
 		}

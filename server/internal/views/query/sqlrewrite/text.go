@@ -3,6 +3,7 @@ package sqlrewrite
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
 
@@ -12,6 +13,7 @@ import (
 // asText prepares an expression that becomes text. A decimal keeps its places.
 func (r *rewriter) asText(e ast.Node, v value) {
 	r.wantText(v)
+	v.extracted.root().spells = true
 	r.moves.inSeconds |= v.moved
 	switch {
 	case v.kind == decimalKind:
@@ -35,13 +37,38 @@ func (r *rewriter) asJSONText(e ast.Node, v value) {
 
 // asJSON prepares a value that is put into JSON, where a decimal must keep its digits.
 func (r *rewriter) asJSON(o operand) {
+	o.extracted.root().spells = true
+	f, isCall := o.node.(*ast.FuncCall)
 	switch {
+	case isCall && o.kind == jsonKind && strings.HasPrefix(fold(f.Name.Name), "json"): // SQLite knows that it is JSON
+	case o.kind == jsonKind || o.holdsJSON:
+		r.wrap(o.node, call("json"))
+	case o.kind == booleanKind:
+		r.wrap(o.node, call("json").around(call(sqlfunc.BooleanText)))
 	case o.kind == decimalKind && o.float: // SQLite writes 20.0
 		r.wrap(o.node, call("json").around(decimalText(1)))
 	case o.kind == decimalKind:
 		r.wrap(o.node, call("json").around(decimalText(0)))
 	case o.form != nativeForm:
 		r.wrap(o.node, call(sqlfunc.ToJSON))
+	}
+}
+
+var nullKeyCheck = wrapper{"coalesce(", ", " + sqlfunc.Refuse +
+	"(0, 'a key of json_group_object is NULL; give it a name with coalesce, or add FILTER (WHERE key IS NOT NULL)'))"}
+
+// arrayLength has json_array_length fail for what is no array, where SQLite gives 0.
+func (r *rewriter) arrayLength(f *ast.FuncCall, args []operand) {
+	r.asJSONText(args[0].node, args[0].value)
+	r.plainArguments(args[1:])
+	switch column, isRepeated := r.repeated(f.Args[0]); {
+	case len(args) > 1:
+		r.replace(spanOf(f.Name), `"->"`)
+		r.wrap(f, call("json_array_length").around(call(sqlfunc.Array)))
+	case isRepeated && args[0].form == nativeForm: // a call for each row would cost a quarter of the rate
+		r.wrap(f, wrapper{"coalesce(nullif(", ", 0), json_array_length(" + sqlfunc.Array + "(" + column + ")))"})
+	default:
+		r.wrap(args[0].node, call(sqlfunc.Array))
 	}
 }
 

@@ -1,8 +1,6 @@
 package sqlrewrite
 
 import (
-	"cmp"
-
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
@@ -87,7 +85,10 @@ type value struct {
 	content   content
 	parameter *ast.BindParam
 	origin    *TableColumn // whose values it has
-	extracted ast.Expr     // that reads it from JSON
+
+	extracted    *extraction // that reads it from JSON
+	otherNumbers bool        // some come from elsewhere, as in coalesce(data->>'n', 0)
+	holdsJSON    bool        // although it is text, as coalesce(attrs, '{}') is
 }
 
 func (v value) isNumber() bool  { return v.kind >= booleanKind }
@@ -165,7 +166,7 @@ func either(a, b value) value {
 	case a.kind == timeKind || b.kind == timeKind:
 		v.kind, v.layout, v.loose = timeKind, anyLayout, true
 	case a.kind == textKind && b.kind == jsonKind:
-		v.kind = textKind
+		v.kind, v.holdsJSON = textKind, a.is(isJSON) || a.holdsJSON
 	default:
 		v.kind, v.affinity = dynamicKind, false
 	}
@@ -173,7 +174,7 @@ func either(a, b value) value {
 		v.origin = b.origin
 	}
 	if v.kind == dynamicKind {
-		v.extracted = cmp.Or(a.extracted, b.extracted)
+		v.extracted, v.otherNumbers = unite(a.extracted, b.extracted), a.otherNumbers || b.otherNumbers || b.isNumber()
 	}
 	return v
 }

@@ -1,0 +1,128 @@
+package sqlrewrite
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// extraction says how values are read from JSON. To SQLite, 7 differs from "7" and true is 1. That is
+// checked or converted where they are read, since a call at a join would cost its index. The
+// extractions whose values meet form a set, for which the root speaks.
+type extraction struct {
+	parent   *extraction
+	isShared bool // it is not alone in its set
+
+	place  int  // at which the values are checked; 0: nowhere
+	spells bool // booleans become true and false
+	isText bool // all values become text
+}
+
+// extractionAt identifies an expression, or a column of json_each.
+type extractionAt struct {
+	node   ast.Node
+	column string
+}
+
+// extraction returns the same one in each walk of a recursive table.
+func (r *rewriter) extraction(n ast.Node, column string) *extraction {
+	at := extractionAt{n, column}
+	r.extractions[at] = cmp.Or(r.extractions[at], &extraction{})
+	return r.extractions[at]
+}
+
+// root returns one that has no effect for nil.
+func (x *extraction) root() *extraction {
+	for x != nil && x.parent != nil {
+		x.parent = cmp.Or(x.parent.parent, x.parent)
+		x = x.parent
+	}
+	return cmp.Or(x, &extraction{})
+}
+
+// unite joins the sets of two extractions, either of which may be nil.
+func unite(x, y *extraction) *extraction {
+	if a, b := x.root(), y.root(); x != nil && y != nil && a != b {
+		*a = extraction{isShared: true, place: max(a.place, b.place), spells: a.spells || b.spells, isText: a.isText || b.isText}
+		b.parent = a
+	}
+	return cmp.Or(x, y)
+}
+
+func (x *extraction) isPlain() bool { return x.place == 0 && !x.spells && !x.isText }
+
+// arguments returns those of [sqlfunc.Match] after the first.
+func (x *extraction) arguments() string {
+	if x.isText {
+		return ", 0, 1"
+	}
+	return fmt.Sprintf(", %d, %d", x.place, asInteger(x.spells))
+}
+
+// around adds the conversion to text. The affinity of a CAST would keep a join from using an index.
+func (x *extraction) around(w wrapper) wrapper {
+	if x.isText {
+		return wrapper{"(" + sqlfunc.Text + "(", ") || '')"}.around(w)
+	}
+	return w
+}
+
+// isExtracted reports whether all numbers among a value's come from its extraction.
+func (v value) isExtracted() bool { return v.extracted != nil && !v.otherNumbers }
+
+// checkMatch watches values of JSON that are told apart or joined.
+func (r *rewriter) checkMatch(values ...value) {
+	var all *extraction
+	for _, v := range values {
+		all = unite(all, v.extracted)
+	}
+	r.places++
+	all.root().place = r.places
+}
+
+// isJoined reports whether a column is compared with an expression of another table.
+func (r *rewriter) isJoined(column, other *operand) (joins bool) {
+	c := r.resolved[inner(column.node)]
+	ast.Walk(other.node, func(n ast.Node) bool {
+		r.spend(1)
+		joins = joins || c != nil && r.resolved[n] != nil && r.resolved[n].source != c.source
+		_, isSubquery := n.(*ast.SelectStmt)
+		return !isSubquery
+	})
+	return joins && column.column
+}
+
+// matchParts prepares a column by which a UNION, INTERSECT or EXCEPT compares its parts. As in
+// PostgreSQL, JSON beside text is text, and '1' beside a number is a number.
+func (r *rewriter) matchParts(parts []part, i int) {
+	has := map[kind]bool{}
+	for _, p := range parts {
+		c := p.columns[i]
+		isLabel := c.constant && !c.spellsScalar() || c.layout != noLayout
+		has[c.kind], has[numberKind] = has[c.kind] || !isLabel, has[numberKind] || c.isNumber()
+	}
+	check := r.watch(sqlfunc.Match)
+	for _, p := range parts {
+		c := &p.columns[i]
+		o := operand{value: c.value}
+		if has[numberKind] && c.constant && c.is(isNumeral) {
+			o.convert(call(sqlfunc.ToNumber), numberKind)
+		}
+		switch {
+		case has[numberKind] && (has[textKind] || has[dynamicKind]):
+			o.add(check)
+		case has[textKind] && c.kind == dynamicKind:
+			o.convertToText()
+		default:
+			continue
+		}
+		r.convertColumn(c, o.conversion)
+		c.value = o.value
+		for _, row := range p.rows[min(1, len(p.rows)):] {
+			r.wrap(row[i], o.conversion)
+		}
+	}
+}
