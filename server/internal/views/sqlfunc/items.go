@@ -12,7 +12,8 @@ import (
 // json_each and json_tree round a long number, and have no column with its digits. So they get such a
 // number as a string that begins with itemMark, and their columns are read through these functions.
 const (
-	// Items(json, marks) has its long numbers as such strings. If marks is false, it fails for one.
+	// Items(json, marks, place) has its long numbers as such strings. If marks is false, it fails for one.
+	// With a place, it checks all its values as [Match] does.
 	Items = "_firn_items"
 
 	// Item(x) is the value that a column would have had.
@@ -24,12 +25,19 @@ const (
 
 const itemMark = "\xff\xfe" // begins no UTF-8
 
+var jsonScalar = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[-+.\w]+`)
+
 func items(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if args[0].Type() != sqlite3.TEXT {
 		ctx.ResultValue(args[0])
 		return
 	}
 	text := args[0].RawText()
+	if place := args[2].Int(); place > 0 {
+		for _, value := range jsonScalar.FindAll(text, -1) {
+			s.matchJSON(ctx, value, place, false, nil)
+		}
+	}
 	switch marked, first := markNumbers(text); {
 	case first == "":
 		ctx.ResultValue(args[0])

@@ -143,7 +143,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, anyNumber, jsonExtract),
 		createWith(keepsJSON, ToJSON, 1, toJSON),
 		create(Array, 1, array),
-		create(Items, 2, items),
+		create(Items, 3, items),
 		createWith(keepsJSON, Item, 1, item),
 		create(ItemType, 2, itemType),
 		c.CreateCollation(JSONOrder, compareJSON),

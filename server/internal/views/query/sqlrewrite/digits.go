@@ -74,7 +74,7 @@ func (r *rewriter) itemReader(c *field) wrapper {
 	case !x.isShared && r.extraction(c.source.ref, "key").place > 0: // as in GROUP BY key, value
 		key = table + ".key"
 	}
-	return x.around(wrapper{sqlfunc.Match + "(", x.arguments() + ", " + table + ".type, " + key + ")"}.around(call(sqlfunc.Item)))
+	return x.reader(sqlfunc.Match, ", "+table+".type, "+key).around(call(sqlfunc.Item))
 }
 
 // itemValue returns the value of a column of json_each, once it is restored.
@@ -86,7 +86,7 @@ func itemValue(v value) value {
 // checkItemsIn checks the JSON that json_each gets from a condition on its column json.
 func (r *rewriter) checkItemsIn(column, json operand) {
 	if f := r.resolved[column.node]; f != nil && f.hidden && f.folded == "json" && !f.source.ref.HasArgs {
-		r.wrap(json.node, markItems(false))
+		r.wrap(json.node, markItems(false, 0))
 	}
 }
 
@@ -102,7 +102,8 @@ func (r *rewriter) readJSON() {
 		}
 		wanted, function := r.wanted[n], sqlfunc.JSONValue
 		if ref, isTable := n.(*ast.TableRef); isTable {
-			outermost.wrap(ref.Args[0], markItems(wanted == exactNumber))
+			place := r.extraction(ref, "value").root().place * asInteger(wanted != exactNumber) // USING has no text for a reader
+			outermost.wrap(ref.Args[0], markItems(wanted == exactNumber, place))
 			continue
 		}
 		switch wanted {
@@ -126,13 +127,13 @@ func (r *rewriter) readJSON() {
 		}
 		w := call(function)
 		if x := r.extraction(n, "").root(); wanted == exactNumber && !x.isPlain() {
-			w = x.around(wrapper{w.before, x.arguments() + ")"})
+			w = x.reader(function, "")
 		}
 		r.wrap(n, w)
 	}
 	r.edits = append(append(r.edits, outer...), outermost.edits...)
 }
 
-func markItems(marks bool) wrapper {
-	return wrapper{sqlfunc.Items + "(", fmt.Sprintf(", %d)", asInteger(marks))}
+func markItems(marks bool, place int) wrapper {
+	return wrapper{sqlfunc.Items + "(", fmt.Sprintf(", %d, %d)", asInteger(marks), place)}
 }

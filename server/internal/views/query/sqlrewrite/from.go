@@ -178,7 +178,9 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 // joinByValue converts a column of USING to the form in which SQLite knows its equality.
 func (r *rewriter) joinByValue(c, other *field) {
 	if c.kind == dynamicKind && other.kind == textKind && (!c.item || c.folded != "key") {
-		if c.extracted.root().isText = true; !c.isExtracted() && !other.affinity || c.form == itemForm {
+		x := c.extracted.root()
+		x.spells, x.isText = true, x.isText || !other.affinity
+		if !c.isExtracted() && !other.affinity || c.form == itemForm {
 			r.refuse(c.source.ref, "join with ON", "the column %.64s may have numbers on one side of the join, and has text on the other", c.name)
 		}
 	}

@@ -19,6 +19,8 @@ type extraction struct {
 	place  int  // at which the values are checked; 0: nowhere
 	spells bool // booleans become true and false
 	isText bool // all values become text
+
+	besideText bool // in a UNION ALL, so they become text if they are matched
 }
 
 // extractionAt identifies an expression, or a column of json_each.
@@ -46,28 +48,20 @@ func (x *extraction) root() *extraction {
 // unite joins the sets of two extractions, either of which may be nil.
 func unite(x, y *extraction) *extraction {
 	if a, b := x.root(), y.root(); x != nil && y != nil && a != b {
-		*a = extraction{isShared: true, place: max(a.place, b.place), spells: a.spells || b.spells, isText: a.isText || b.isText}
-		b.parent = a
+		a.place, a.spells, a.isText, a.besideText = max(a.place, b.place), a.spells || b.spells, a.isText || b.isText, a.besideText || b.besideText
+		b.parent, a.isShared = a, true
 	}
 	return cmp.Or(x, y)
 }
 
 func (x *extraction) isPlain() bool { return x.place == 0 && !x.spells && !x.isText }
 
-// arguments returns those of [sqlfunc.Match] after the first.
-func (x *extraction) arguments() string {
-	if x.isText {
-		return ", 0, 1"
+// reader returns a call that gets the arguments of [sqlfunc.Match], of which the last ones are given.
+func (x *extraction) reader(function, last string) wrapper {
+	if x.isText || x.besideText && x.place > 0 { // the affinity of a CAST would keep a join from using an index
+		return wrapper{"(" + sqlfunc.Text + "(" + function + "(", ", 0, 1" + last + ")) || '')"}
 	}
-	return fmt.Sprintf(", %d, %d", x.place, asInteger(x.spells))
-}
-
-// around adds the conversion to text. The affinity of a CAST would keep a join from using an index.
-func (x *extraction) around(w wrapper) wrapper {
-	if x.isText {
-		return wrapper{"(" + sqlfunc.Text + "(", ") || '')"}.around(w)
-	}
-	return w
+	return wrapper{function + "(", fmt.Sprintf(", %d, %d%s)", x.place, asInteger(x.spells), last)}
 }
 
 // isExtracted reports whether all numbers among a value's come from its extraction.
@@ -95,9 +89,9 @@ func (r *rewriter) isJoined(column, other *operand) (joins bool) {
 	return joins && column.column
 }
 
-// matchParts prepares a column by which a UNION, INTERSECT or EXCEPT compares its parts. As in
-// PostgreSQL, JSON beside text is text, and '1' beside a number is a number.
-func (r *rewriter) matchParts(parts []part, i int) {
+// matchParts prepares a column of a compound, which compares its parts unless it is a UNION ALL. As in
+// PostgreSQL, JSON beside text is then text, and '1' beside a number is a number.
+func (r *rewriter) matchParts(parts []part, i int, compares bool) {
 	has := map[kind]bool{}
 	for _, p := range parts {
 		c := p.columns[i]
@@ -108,10 +102,13 @@ func (r *rewriter) matchParts(parts []part, i int) {
 	for _, p := range parts {
 		c := &p.columns[i]
 		o := operand{value: c.value}
-		if has[numberKind] && c.constant && c.is(isNumeral) {
-			o.convert(call(sqlfunc.ToNumber), numberKind)
+		if has[numberKind] && c.constant && c.is(isNumeral|isTruth.when(has[booleanKind])) {
+			o.convert(call(sqlfunc.TryBoolean), numberKind)
 		}
-		switch {
+		switch x := c.extracted.root(); {
+		case !compares:
+			x.besideText = x.besideText || has[textKind] && !has[numberKind]
+			continue
 		case has[numberKind] && (has[textKind] || has[dynamicKind]):
 			o.add(check)
 		case has[textKind] && c.kind == dynamicKind:

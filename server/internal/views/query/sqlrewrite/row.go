@@ -182,7 +182,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 		switch x, only := left.operands[0], rows[1].operands[0]; {
 		case only.parameter == nil || !only.is(isList) || x.kind == jsonKind:
 		case only.kind == jsonKind:
-			r.wrap(list[0], wrapper{"SELECT " + sqlfunc.Item + "(value) FROM json_each(", ")"}.around(markItems(true)))
+			r.wrap(list[0], wrapper{"SELECT " + sqlfunc.Item + "(value) FROM json_each(", ")"}.around(markItems(true, 0)))
 			rows[1] = subqueryRow(list[0], []field{{value: itemValue(jsonItem)}})
 		default:
 			r.refuse(only.node, "pass a list, or "+listAdvice, "the argument of IN, %s, is a single string, not a list", r.show(only.node))

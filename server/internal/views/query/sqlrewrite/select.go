@@ -212,10 +212,8 @@ func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part, recursive bool) 
 		if slices.ContainsFunc(parts, func(p part) bool { return i >= len(p.columns) }) {
 			return relation{columns: columns} // SQLite reports it
 		}
-		if compares {
-			r.matchParts(parts, i)
-			columns[i] = parts[0].columns[i]
-		}
+		r.matchParts(parts, i, compares)
+		columns[i] = parts[0].columns[i]
 		r.spend(len(parts))
 		areKeys := !recursive && !slices.ContainsFunc(parts, func(p part) bool { return p.columns[i].form != keyForm })
 		for n, p := range parts {

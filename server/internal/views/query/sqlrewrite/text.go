@@ -82,7 +82,11 @@ func (r *rewriter) printf(format operand, values []operand) {
 		text = "NULL"
 		r.asJSONText(format.node, format.value)
 	}
+	l, isLiteral := format.node.(*ast.Literal)
 	for i, v := range values {
+		if isLiteral && strings.Count(l.Value, "%") == strings.Count(l.Value, "%s") {
+			v.extracted.root().spells = true
+		}
 		places := "NULL"
 		if v.kind == decimalKind {
 			places = strconv.Itoa(v.places)
