@@ -29,9 +29,9 @@ const (
 	// CheckOrder(x, place) is x. It fails if the place has both numbers and text that begins like one.
 	CheckOrder = "_firn_check_order"
 
-	// Match(x, place, spells, type, key) is x. It fails if values at the place would miss each other, as 7
-	// and "7" do, or be taken for one, as true and 1 are. The last three arguments are for json_each: whether
-	// a boolean becomes true or false, the type of x, and a key within which the values meet.
+	// Match(x, place, spells, type, key) is [Item]. It fails if values at the place would miss each other,
+	// as 7 and "7" do, or be taken for one, as true and 1 are. The last three arguments are for
+	// json_each: whether a boolean becomes true or false, the type of x, and a key within which the values meet.
 	Match = "_firn_match"
 
 	// Refuse(x, message) fails, for a fault that matters only if a row reaches it.
@@ -180,7 +180,7 @@ func checkOrder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 }
 
 func match(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	ctx.ResultValue(args[0])
+	item(s, ctx, args)
 	var key []byte
 	if len(args) > 2 {
 		key = args[4].RawText()
@@ -191,7 +191,12 @@ func match(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	case isNumber:
 		s.noteSpelling([]byte(n.String()), bare, args[1].Int(), key)
 	default:
-		s.noteSpelling(args[0].RawText(), inQuotes, args[1].Int(), key)
+		text, isMarked := bytes.CutPrefix(args[0].RawText(), []byte(itemMark))
+		spelling := uint8(inQuotes)
+		if isMarked {
+			spelling = bare
+		}
+		s.noteSpelling(text, spelling, args[1].Int(), key)
 	}
 }
 

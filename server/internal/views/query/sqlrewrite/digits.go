@@ -74,7 +74,7 @@ func (r *rewriter) itemReader(c *field) wrapper {
 	case !x.isShared && r.extraction(c.source.ref, "key").place > 0: // as in GROUP BY key, value
 		key = table + ".key"
 	}
-	return x.reader(sqlfunc.Match, ", "+table+".type, "+key).around(call(sqlfunc.Item))
+	return x.reader(sqlfunc.Match, ", "+table+".type, "+key)
 }
 
 // itemValue returns the value of a column of json_each, once it is restored.
