@@ -115,6 +115,9 @@ func describe(sql string, err error) string {
 	if text == "integer overflow" { // which only abs reports
 		return "abs(-9223372036854775808) is out of range for an integer; CAST its argument to decimal"
 	}
+	if text == "malformed JSON" {
+		return text + ": a JSON function or operator got other text; keep only the rows WHERE json_valid(x), and write -> instead of ->> before another step"
+	}
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}

@@ -63,12 +63,18 @@ func (r *rewriter) noteExtraction(f *ast.FuncCall) {
 	}
 }
 
-// itemReader returns what restores a column of json_each. See [sqlfunc.Items].
-func itemReader(c *field) wrapper {
-	if c.folded == "type" {
-		return wrapper{sqlfunc.ItemType + "(", ", " + quoted(c.source.name) + ".atom)"}
+// itemReader returns what restores a column of json_each, once all its uses are known. See [sqlfunc.Items].
+func (r *rewriter) itemReader(c *field) wrapper {
+	table, x, key := quoted(c.source.name), c.extracted.root(), "''"
+	switch {
+	case c.folded == "type":
+		return wrapper{sqlfunc.ItemType + "(", ", " + table + ".atom)"}
+	case x.isPlain():
+		return call(sqlfunc.Item)
+	case !x.isShared && r.extraction(c.source.ref, "key").place > 0: // as in GROUP BY key, value
+		key = table + ".key"
 	}
-	return call(sqlfunc.Item)
+	return x.reader(sqlfunc.Match, ", "+table+".type, "+key)
 }
 
 // itemValue returns the value of a column of json_each, once it is restored.
@@ -80,7 +86,7 @@ func itemValue(v value) value {
 // checkItemsIn checks the JSON that json_each gets from a condition on its column json.
 func (r *rewriter) checkItemsIn(column, json operand) {
 	if f := r.resolved[column.node]; f != nil && f.hidden && f.folded == "json" && !f.source.ref.HasArgs {
-		r.wrap(json.node, markItems(false))
+		r.wrap(json.node, markItems(false, 0))
 	}
 }
 
@@ -90,9 +96,14 @@ func (r *rewriter) readJSON() {
 	r.edits = nil
 	var outermost findings
 	for _, n := range r.jsonReads {
+		if c := r.resolved[n]; c != nil {
+			r.wrap(n, r.itemReader(c))
+			continue
+		}
 		wanted, function := r.wanted[n], sqlfunc.JSONValue
 		if ref, isTable := n.(*ast.TableRef); isTable {
-			outermost.wrap(ref.Args[0], markItems(wanted == exactNumber))
+			place := r.extraction(ref, "value").root().place * asInteger(wanted != exactNumber) // USING has no text for a reader
+			outermost.wrap(ref.Args[0], markItems(wanted == exactNumber, place))
 			continue
 		}
 		switch wanted {
@@ -115,14 +126,14 @@ func (r *rewriter) readJSON() {
 			r.replace(spanOf(n.Name), `"->"`)
 		}
 		w := call(function)
-		if place := r.matched[n]; place > 0 && wanted == exactNumber {
-			w.after = fmt.Sprintf(", %d)", place)
+		if x := r.extraction(n, "").root(); wanted == exactNumber && !x.isPlain() {
+			w = x.reader(function, "")
 		}
 		r.wrap(n, w)
 	}
 	r.edits = append(append(r.edits, outer...), outermost.edits...)
 }
 
-func markItems(marks bool) wrapper {
-	return wrapper{sqlfunc.Items + "(", fmt.Sprintf(", %d)", asInteger(marks))}
+func markItems(marks bool, place int) wrapper {
+	return wrapper{sqlfunc.Items + "(", fmt.Sprintf(", %d, %d)", asInteger(marks), place)}
 }

@@ -33,6 +33,7 @@ const (
 func (o *operand) add(w wrapper) { o.conversion = w.around(o.conversion) }
 
 func (o *operand) convertToText() {
+	o.extracted.root().spells = true
 	if o.form != nativeForm {
 		o.add(call(sqlfunc.Text))
 	}
@@ -185,7 +186,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 			if x.isNumber() && !x.loose && !x.constant { // like the argument of =, each must be a number
 				item = sqlfunc.ToNumber + "(" + sqlfunc.TryBoolean + "(" + item + "))"
 			}
-			r.wrap(list[0], wrapper{"SELECT " + item + " FROM json_each(", ")"}.around(markItems(true)))
+			r.wrap(list[0], wrapper{"SELECT " + item + " FROM json_each(", ")"}.around(markItems(true, 0)))
 			rows[1] = subqueryRow(list[0], []field{{value: itemValue(jsonItem)}})
 		default:
 			r.refuse(only.node, "pass a list, or "+listAdvice, "the argument of IN, %s, is a single string, not a list", r.show(only.node))

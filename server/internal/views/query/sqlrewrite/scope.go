@@ -96,7 +96,7 @@ func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
 				r.refuse(e, "give them different names with AS", "the subquery has several columns named %.64s", f.name)
 			}
 			if f.form == itemForm {
-				r.wrap(e, itemReader(f))
+				r.jsonReads = append(r.jsonReads, e)
 				return itemValue(f.selected())
 			}
 			return r.read(e, f.selected())
