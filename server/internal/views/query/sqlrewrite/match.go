@@ -20,7 +20,7 @@ type extraction struct {
 	spells bool // booleans become true and false
 	isText bool // all values become text
 
-	besideText bool // in a UNION ALL, so they become text if they are matched
+	besideText bool // in a UNION ALL, a CASE or the like, so they become text if they are matched
 }
 
 // extractionAt identifies an expression, or a column of json_each.
@@ -95,8 +95,7 @@ func (r *rewriter) matchParts(parts []part, i int, compares bool) {
 	has := map[kind]bool{}
 	for _, p := range parts {
 		c := p.columns[i]
-		isLabel := c.constant && !c.spellsScalar() || c.layout != noLayout
-		has[c.kind], has[numberKind] = has[c.kind] || !isLabel, has[numberKind] || c.isNumber()
+		has[c.kind], has[numberKind] = has[c.kind] || !c.isLabel(), has[numberKind] || c.isNumber()
 	}
 	check := r.watch(sqlfunc.Match)
 	for _, p := range parts {

@@ -86,6 +86,7 @@ type value struct {
 	parameter *ast.BindParam
 	origin    *TableColumn // whose values it has
 
+	labels       bool        // it is one of several constants that are labels
 	extracted    *extraction // that reads it from JSON
 	otherNumbers bool        // some come from elsewhere, as in coalesce(data->>'n', 0)
 	holdsJSON    bool        // although it is text, as coalesce(attrs, '{}') is
@@ -175,8 +176,17 @@ func either(a, b value) value {
 	}
 	if v.kind == dynamicKind {
 		v.extracted, v.otherNumbers = unite(a.extracted, b.extracted), a.otherNumbers || b.otherNumbers || b.isNumber()
+		mayBeNumeral := a.kind == textKind && !a.isLabel() || b.kind == textKind && !b.isLabel()
+		x := v.extracted.root()
+		x.besideText = x.besideText || mayBeNumeral && !v.otherNumbers
 	}
+	v.labels = v.kind == textKind && a.isLabel() && b.isLabel()
 	return v
+}
+
+// isLabel reports whether a text never spells a number or a boolean.
+func (v value) isLabel() bool {
+	return v.labels || v.constant && !v.spellsScalar() || v.layout != noLayout
 }
 
 // dependsOnArgument reports whether an argument decides the kind of what is made of two values.
