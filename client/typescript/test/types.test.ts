@@ -346,7 +346,7 @@ test("rows", async () => {
     "note:view/bills:view-bills-lacks-truncated-or-expired-event-some-stream",
   ];
   await firn.declareView("bills", view, { wait: true, accept });
-  const rows = await firn.sql("SELECT n, NULL FROM bills");
+  const rows = await firn.sql("SELECT n, NULL FROM bills", [], { allowIncomplete: true });
   const { columns, types, position, views, warnings, elapsedMs } = rows;
   assertShape([{ columns, types, position, elapsedMs }], {
     "elapsedMs?": "number",

@@ -58,7 +58,11 @@ func testSQL(u user) {
 
 	// The list must name the columns that queries get.
 	for _, name := range []string{"loans", "loans_history", "events", "schedules", "scheduled_events", "parked_events"} {
-		page := list.follow(name).html
+		shown := list.follow(name)
+		if strings.Contains(shown.html, `id="rest"`) { // another test has an event whose upcast fails
+			shown = shown.follow("Show the incomplete result")
+		}
+		page := shown.html
 		_, listed, _ := strings.Cut(page, `id="table-`+name+`"`)
 		listed, _, _ = strings.Cut(listed, "</details>")
 		headers := regexp.MustCompile(`<th[ >].*?<bdi>([^<]*)</bdi>`).FindAllStringSubmatch(page, -1)
