@@ -1,10 +1,11 @@
 """Three nodes, each a process of its own."""
 
+import random
 import socket
 import subprocess
 import time
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Any
 
@@ -21,10 +22,22 @@ def until(holds: Callable[[], object]) -> None:
         time.sleep(0.02)
 
 
+def reserved_ports() -> Iterator[int]:
+    """Claims blocks as internal/loopback does. A port that the system chooses could go to `firn up` too."""
+    with ExitStack() as locks:
+        for block in random.sample(range(10_000, 32_000, 500), 44):
+            with suppress(OSError):
+                locks.enter_context(socket.create_server(("127.0.0.1", block)))
+                for port in range(block + 1, block + 500):
+                    socket.create_server(("127.0.0.1", port)).close()
+                    yield port
+
+
+PORTS = reserved_ports()
+
+
 def free_addresses(count: int) -> list[str]:
-    with ExitStack() as stack:
-        listeners = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        return [f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners]
+    return [f"127.0.0.1:{next(PORTS)}" for _ in range(count)]
 
 
 class Cluster:
