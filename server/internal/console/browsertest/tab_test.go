@@ -90,7 +90,8 @@ func (b tab) text(selector string) string {
 // press sends keys to an element. The tests use the keyboard for all but dragging.
 func (b tab) press(selector, keys string) {
 	b.Helper()
-	b.until(`(e => (e.focus(), e == document.activeElement))(document.querySelector(%q))`, selector)
+	// Enter submits nothing in a form whose button is not parsed yet.
+	b.until(`document.readyState == "complete" && (e => (e.focus(), e == document.activeElement))(document.querySelector(%q))`, selector)
 	run(b, chromedp.KeyEvent(keys))
 }
 
