@@ -31,6 +31,12 @@ func (c *Client) FollowIncompleteView(ctx context.Context, view, checkpoint stri
 	return c.followView(ctx, wire.ViewFeed{View: view, Checkpoint: checkpoint, AllowIncomplete: true})
 }
 
+// FollowViewErasures yields the pages of a feed that has stopped at a checkpoint. It serves a reader that
+// cannot store the next page, and must still remove erased values. Pages that are empty need not be stored.
+func (c *Client) FollowViewErasures(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error] {
+	return c.followView(ctx, wire.ViewFeed{View: view, Checkpoint: checkpoint, OnlyErasures: true})
+}
+
 func (c *Client) followView(ctx context.Context, first wire.ViewFeed) iter.Seq2[wire.FeedPage, error] {
 	return func(yield func(wire.FeedPage, error) bool) {
 		m := first

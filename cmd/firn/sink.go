@@ -61,6 +61,7 @@ firn docs guides/integrations.`,
 
 func runSink(s *session, feed pgsink.Feed, o pgsink.Options) error {
 	s.patience.Rest() // the client says when the cluster is lost
+	o.Erasures = s.db.FollowViewErasures
 	o.Note = func(text string) { fmt.Fprintf(s.err, "firn: %s\n", escape.Line(text)) }
 	o.Progress = (&sinkProgress{s: s, view: o.View, shownAt: s.now()}).show
 	status, err := pgsink.Run(s.ctx, feed, o)

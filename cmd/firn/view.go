@@ -21,6 +21,7 @@ type viewCalls interface {
 	firn.Views
 	FollowView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error]
 	FollowIncompleteView(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error]
+	FollowViewErasures(ctx context.Context, view, checkpoint string) iter.Seq2[wire.FeedPage, error]
 	NodeViews(ctx context.Context, address string, c firn.Consistency) ([]firn.View, error)
 	SlowQueries(ctx context.Context, address string) (firn.SlowQueries, error)
 	RebuildViewWithID(ctx context.Context, id firn.ID, name string) (firn.Definition, error)

@@ -481,6 +481,7 @@ func samples() []sample {
 			Name: "permits", Events: 8577, Complete: true, Rows: 1433, Failed: 1, Failures: someFailures,
 			LargestKey: "permit-9", LargestBytes: 120, EventsPerSecond: 25000, Warnings: []string{"the column sent is always null"},
 		}}},
+		{"view-feed-erasures", 47, &wire.ViewFeed{View: "permits", Checkpoint: "abc", OnlyErasures: true}},
 		{"view-feed", 47, &wire.ViewFeed{View: "permits", Checkpoint: "abc", Limit: 100, Wait: 2 * time.Second, Consistency: firn.Consistency{AtLeast: 8577}}},
 		{"feed-page", 47, &wire.FeedPage{
 			Start: wire.FeedExpired, Columns: someColumns, Rows: [][]any{{someTime, int64(65)}}, Removed: []string{"permit-9"},

@@ -22,6 +22,7 @@ type ViewFeed struct {
 	Consistency firn.Consistency
 
 	AllowIncomplete bool `wire:"since=2"` // do not stop while the view lacks an event
+	OnlyErasures    bool `wire:"since=2"` // stop, although it may lack none
 }
 
 func (*ViewFeed) Kind() Kind { return KindViewFeed }

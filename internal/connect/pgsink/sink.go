@@ -37,6 +37,7 @@ type Options struct {
 	UntilCaughtUp bool
 	Patience      time.Duration // with a PostgreSQL that was reached and is away or stalls; 0: no limit
 
+	Erasures Feed // the method FollowViewErasures of the same client
 	Note     func(text string)
 	Progress func(Status) // after each page
 }
@@ -70,6 +71,7 @@ type sink struct {
 	awaySince time.Time // zero: PostgreSQL has answered
 	encoding  string    // of the database
 	rereads   bool      // the feed is to start with all rows, whatever the checkpoint
+	refusals  int       // of values since the last page that was written
 
 	storesGaps bool           // firn_sinks has the columns
 	storedGaps *firn.ViewGaps // as last written; nil: not known
@@ -93,6 +95,9 @@ func Run(ctx context.Context, feed Feed, o Options) (Status, error) {
 	var noted time.Time
 	for failures := 1; ; failures++ {
 		err := s.attempt(ctx)
+		if refused, ok := errors.AsType[valueError](err); ok {
+			err = s.writeErasures(ctx, refused)
+		}
 		var waited time.Duration
 		if stall, ok := errors.AsType[*stallError](err); ok {
 			waited = stall.waited
@@ -153,7 +158,7 @@ func (s *sink) attempt(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.awaySince, s.rereads = time.Time{}, false
+		s.awaySince, s.rereads, s.refusals = time.Time{}, false, 0
 		s.db.answerTime = s.answerTime(time.Since(began))
 		s.Progress(s.status)
 		if isLast := page.CaughtUp || page.Err() != nil; isLast && s.UntilCaughtUp {
@@ -237,7 +242,7 @@ func (s *sink) prepareStopped(ctx context.Context, page *wire.FeedPage, next *cl
 	if rows[0][0] == "t" && s.stored.checkpoint == "" { // only a checkpoint says which erasures the table lacks
 		return false, firn.Errorf(firn.ErrProgram, "%s cannot be compared with the view, and gets no erasures: %s. Or run the sink with --allow-incomplete", s.table, page.Stopped)
 	}
-	if next.staging && !page.Erasing {
+	if continuesListing := page.Erasing && page.Start == ""; next.staging && !continuesListing {
 		next.staging, err = false, s.db.script(ctx, "DROP TABLE "+s.table.target(true))
 	}
 	if err != nil || rows[0][0] == "t" {
@@ -299,7 +304,7 @@ func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next c
 func (s *sink) count(page *wire.FeedPage) {
 	st := &s.status
 	if page.Stopped != "" && page.Stopped != st.Stopped && !s.UntilCaughtUp {
-		s.Note(page.Stopped + "; until then, " + st.Table + " gets only erasures, which also remove the failed rows that they may have touched")
+		s.Note(page.Stopped + "; until then, " + st.Table + " gets only erasures")
 	}
 	st.Stopped = page.Stopped
 	if page.Start != "" {

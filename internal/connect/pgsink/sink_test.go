@@ -209,6 +209,38 @@ func TestStopsBeforeAFailure(t *testing.T) {
 	}
 }
 
+func TestStopsBeforeAValueThatPostgresRefuses(t *testing.T) {
+	t.Parallel()
+	for name, source := range map[string]string{"by stream": notes, "by key": "{view: notes, category: note, key: $event.stream, columns: {text: text, n: integer}}"} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 1)
+			w.define(source)
+			w.fill(4, "a")
+			w.catchUp().Want(t, 0)
+			w.catchUp("--table", "again").Want(t, 0)
+			w.sql("UPDATE firn_sinks SET checkpoint = '' WHERE table_name = 'again'")
+			const rows = "SELECT string_agg(_key || '=' || text, ' ' ORDER BY _key) FROM notes"
+			w.set("note-0", `{"text": "a\u0000"}`)
+			w.set("note-1", `{"text": "b"}`)
+			w.catchUp("--table", "again").Want(t, 1, "cannot store", "gets no erasures")
+			w.catchUp("--table", "late").Want(t, 1, "cannot store")
+			must(w.db.Erase(t.Context(), firn.EraseRequest{Stream: "note-3", Purge: true}))
+			w.catchUp().Want(t, 1, "cannot store")
+			w.want(rows, "note-0=a note-1=a note-2=a")
+
+			sink := w.start()
+			w.awaitNote(sink, "gets only erasures")
+			must(w.db.Erase(t.Context(), firn.EraseRequest{Stream: "note-2", Purge: true}))
+			testenv.Await(t, "the erasure", func() bool { return w.sql(rows) == "note-0=a note-1=a" })
+			w.set("note-0", `{"text": "c"}`)
+			w.awaitEqual()
+			if n := strings.Count(sink.log.String(), "cannot store"); n != 1 {
+				t.Errorf("the sink has reported the value %d times", n)
+			}
+		})
+	}
+}
+
 func TestStopsWhileItStages(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1)

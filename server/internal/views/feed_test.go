@@ -138,8 +138,8 @@ personal: [{type: Set, subject: person, replace: {/name: ""}}]`), firn.Any))
 	views := []struct{ name, source, erased string }{
 		{"exact", rules, `[["bill-1","",1],["bill-2","",2],["bill-3","cy",3]]`},
 		{"exact_keyed", rules + key, `[["bill-1","",1],["bill-2","",2],["bill-3","cy",3]]`},
-		{"recent", rules + "history: false", `[["bill-2","",20],["bill-3","cy",3]]`},
-		{"recent_keyed", rules + key + "history: false", `[["bill-2","",20],["bill-3","cy",30]]`},
+		{"recent", rules + "history: false", `[["bill-1","",1],["bill-2","",20],["bill-3","cy",3]]`},
+		{"recent_keyed", rules + key + "history: false", `[["bill-1","",1],["bill-2","",20],["bill-3","cy",30]]`},
 	}
 	for i, name := range []string{"ann", "bob", "cy", "dan"} {
 		n.append(fmt.Sprint("bill-", i+1), fmt.Sprintf(`Set {"person": %q, "name": %[1]q, "total": %d}`, name, i+1))
@@ -196,6 +196,29 @@ tags: [{type: Set, key: person, value: /person}], personal: [{type: Set, subject
 	check(n.erase(firn.EraseRequest{Subject: "person:ann"}))
 	if m.read(-1); m.stopped == nil || m.text(2) != `[["bill-1","",1],["bill-2","bob",null]]` {
 		t.Errorf("the copy has %s, and %v", m.text(2), m.stopped)
+	}
+}
+
+func TestStoppedFeedKeepsRowsThatANewVersionFails(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	const view = "view: bills\ncategory: bill\nkey: $event.stream\ncolumns: {text: text, total: integer}\non:\n  Set: "
+	n.define(view + "merge")
+	var want []string
+	for i := range 14 { // of several pages, with sound rows between the failed ones
+		stream := fmt.Sprintf("bill-%02d", i)
+		n.append(stream, fmt.Sprintf(`Set {"text": %q, "total": 1}`, strings.Repeat("x", 200<<10)))
+		if want = append(want, stream); i%8 != 1 {
+			n.append(stream, `Set {}`)
+		}
+	}
+	m := &mirror{node: n, name: "bills", stops: true}
+	m.catchUp()
+	n.define(view + "$event.data | .total *= 1")
+	n.change("bill-00", firn.Tombstone{})
+	m.read(-1)
+	if got := slices.Sorted(maps.Keys(m.rows)); m.stopped == nil || !slices.Equal(got, want[1:]) {
+		t.Errorf("the copy has %v, and %v", got, m.stopped)
 	}
 }
 

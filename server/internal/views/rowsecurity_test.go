@@ -289,6 +289,28 @@ func TestFeedStopsOnlyForItsTenant(t *testing.T) {
 	}
 }
 
+func TestStoppedFeedListsOnlyItsTenantsFailedRows(t *testing.T) {
+	t.Parallel()
+	s := startShared(t)
+	s.define(strings.Replace(sharedViews["owners"], "owners", "latest\nhistory: false", 1))
+	var page wire.FeedPage
+	read := func() {
+		for next, err := range s.tenant.FollowView(t.Context(), "latest", page.Checkpoint) {
+			page = must(next, err)
+			break
+		}
+	}
+	s.append("a-acme-1", `Added {"n": 1, "owners": ["ann"]}`)
+	read()
+	for _, stream := range []string{"a-acme-2", "a-bolt-2"} {
+		s.append(stream, `Added {"n": 2, "owners": ["bob"]}`, `Broken {"name": "x", "owners": ["bob"]}`)
+	}
+	s.change("a-acme-1", firn.Tombstone{})
+	if read(); len(page.Rows) != 1 || fmt.Sprint(page.Rows[0][:2]) != "[acme-bob 2]" {
+		t.Errorf("%+v", page)
+	}
+}
+
 func TestFeedStartsAgainWithOtherPermissions(t *testing.T) {
 	t.Parallel()
 	s := startShared(t)

@@ -70,7 +70,7 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 		if !ok {
 			continue
 		}
-		if p.replace != nil && !HasWholeName(key, e.Stream) {
+		if p.replace != nil && !hasWholeName(key, e.Stream) {
 			return itemError(items, i, fmt.Errorf("the key %.64q lacks the name of the stream, which replace needs; put the whole of $event.stream into it, followed by a separator such as /", key))
 		}
 		ordinal, known := ordinals[key]

@@ -2,6 +2,7 @@ package definition
 
 import (
 	"context"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
@@ -38,4 +39,14 @@ func (p *Plan) LikelyKeys(ctx context.Context, stored firn.Event) ([]Target, err
 	}
 	route, err := p.RouteOf(ctx, &Entry{Event: stored}, nil)
 	return append(values, route.Targets...), err
+}
+
+// NamesStream reports whether a key is of a stream's tenant, and contains the stream's name.
+func (p *Plan) NamesStream(key, stream string) bool {
+	empty := []Target{{}}
+	if p.Tenants != nil && p.Tenants.qualify(stream, empty) != nil {
+		return false
+	}
+	key, isOfTenant := strings.CutPrefix(key, empty[0].Key)
+	return isOfTenant && hasWholeName(key, stream)
 }

@@ -47,9 +47,9 @@ func (d *Definition) checkListKey(r *strictyaml.Reader, key *strictyaml.Node) {
 	}
 }
 
-// HasWholeName reports whether a key has a stream's name, and no letter or digit after it. Otherwise
+// hasWholeName reports whether a key has a stream's name, and no letter or digit after it. Otherwise
 // order-1 with 10 and order-11 with 0 would give the same key.
-func HasWholeName(key, stream string) bool {
+func hasWholeName(key, stream string) bool {
 	for {
 		_, rest, found := strings.Cut(key, stream)
 		next, _ := utf8.DecodeRuneInString(rest)

@@ -48,7 +48,7 @@ func (x *Executor) Feed(ctx context.Context, q wire.ViewFeed, admit func() (Call
 		_, history := x.engine.Identity()
 		var p pager
 		err = x.readView(ctx, q.View, q.Consistency, who, func(db *schema.DB, t *table, c *schema.Catalog) error {
-			p = pager{db: db, table: t, at: from, limit: int(q.Limit), allowIncomplete: q.AllowIncomplete}
+			p = pager{db: db, table: t, at: from, limit: int(q.Limit), allowIncomplete: q.AllowIncomplete, onlyErasures: q.OnlyErasures}
 			seen, inPart = c, t.permitted != nil
 			return p.fill(firn.ID(history).String())
 		})
@@ -92,7 +92,7 @@ type pager struct {
 	at    checkpoint
 	limit int
 
-	allowIncomplete bool
+	allowIncomplete, onlyErasures bool
 
 	page  wire.FeedPage
 	bytes int
@@ -114,8 +114,12 @@ func (p *pager) fill(history string) error {
 	if p.at.History = history; otherHistory {
 		p.at.Copy.Position, p.at.Copy.Erased, p.at.Listing = 0, 0, false
 	}
+	if p.onlyErasures {
+		p.stop("the feed has stopped, because its reader has asked only for erasures")
+		return nil
+	}
 	if gaps.Failed+gaps.Keyless > 0 && !p.allowIncomplete {
-		return p.stop()
+		return p.stopAtFailure()
 	}
 
 	var last, epoch int64
@@ -242,7 +246,13 @@ func (p *pager) listChanges() error {
 }
 
 func (p *pager) addRow(stmt *sqlite3.Stmt) {
-	row := make([]any, len(p.page.Columns))
+	row, bytes := p.rowIn(stmt)
+	p.page.Rows, p.bytes = append(p.page.Rows, row), p.bytes+bytes
+}
+
+// rowIn reads a key and its [pager.values].
+func (p *pager) rowIn(stmt *sqlite3.Stmt) (row []any, bytes int) {
+	row = make([]any, len(p.page.Columns))
 	for i := range row {
 		c := definition.Column{Type: p.page.Columns[i].Type}
 		if c.Type == firn.DecimalColumn {
@@ -252,7 +262,7 @@ func (p *pager) addRow(stmt *sqlite3.Stmt) {
 		if row[i] = valueAs(c, value); row[i] == nil {
 			row[i] = value
 		}
-		p.bytes += jsonBytes(value)
+		bytes += jsonBytes(value)
 	}
-	p.page.Rows = append(p.page.Rows, row)
+	return row, bytes
 }

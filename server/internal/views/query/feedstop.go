@@ -6,14 +6,18 @@ package query
 // The log of changes cannot tell what was erased: a purge cuts it, and another node or build has
 // another. So the feed reads the store's records of erasures. Without a key, each names one row.
 // With a key, nothing says any longer which rows an erased event was in, so all are listed.
+// A failed row is sent with its last values, which the erasures have changed like any others.
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
+	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -23,8 +27,7 @@ import (
 // stoppedPageRows bounds the queries of a page.
 const stoppedPageRows = 256
 
-// stop makes the page say why the feed has stopped.
-func (p *pager) stop() error {
+func (p *pager) stopAtFailure() error {
 	t := p.table
 	cause := "the event " + p.page.FirstKeyless + ` has no key; give it one, end the key with "// empty" to skip it`
 	failures, err := t.failures(p.db, 0, 1)
@@ -32,7 +35,13 @@ func (p *pager) stop() error {
 		f := failures[0]
 		cause = fmt.Sprintf("the event %s/%d @%d %s has failed; see firn view failures %s, then correct the view or an upcaster", f.Stream, f.Revision, f.Position, f.Type, t.Name)
 	}
-	p.page.Stopped = fmt.Sprintf("the feed of the view %s has stopped, because %s, or delete the stream", t.Name, cause)
+	p.stop(fmt.Sprintf("the feed of the view %s has stopped, because %s, or delete the stream", t.Name, cause))
+	return err
+}
+
+func (p *pager) stop(why string) {
+	t := p.table
+	p.page.Stopped = why
 	if !p.at.Stopped || p.at.Build != t.ID {
 		p.at.Listing = false
 	}
@@ -43,7 +52,6 @@ func (p *pager) stop() error {
 	if p.page.Position, p.page.Total = p.at.Copy.Position, uint64(t.Rows); t.permitted != nil {
 		p.page.Total = uint64(p.at.Rows)
 	}
-	return err
 }
 
 // columnsID is the same for the builds whose rows fit into one copy.
@@ -81,7 +89,7 @@ func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
 		}
 		var rows [][]any
 		if added[stream] = true; has.Columns == t.ID || has.Columns == p.columnsID() {
-			if rows, err = p.earlierRows(ctx, x, who, "= ?", stream); err != nil {
+			if rows, err = p.earlierRows(ctx, x, who, equal, stream); err != nil {
 				return err
 			}
 		}
@@ -95,7 +103,7 @@ func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
 
 // listErased adds the next rows of a listing that replaces the reader's.
 func (p *pager) listErased(ctx context.Context, x *Executor, who Caller) error {
-	rows, err := p.earlierRows(ctx, x, who, fmt.Sprint(">= ? ORDER BY _key LIMIT ", p.limit+1), string(p.at.From))
+	rows, err := p.earlierRows(ctx, x, who, atLeast, string(p.at.From))
 	if errors.Is(err, firn.ErrTooLarge) && p.limit > 1 {
 		p.limit /= 2
 		return p.listErased(ctx, x, who)
@@ -110,27 +118,56 @@ func (p *pager) listErased(ctx context.Context, x *Executor, who Caller) error {
 	return err
 }
 
-// earlierRows returns the rows whose keys meet a condition, as of the reader's position. If the view
-// does not keep that past, it returns the present ones.
-func (p *pager) earlierRows(ctx context.Context, x *Executor, who Caller, condition, key string) ([][]any, error) {
+// earlierRows returns the first rows whose keys meet a comparison, as of the reader's position. If the view
+// does not keep that past, it returns the present ones. If any are left out, they more than fill a page.
+func (p *pager) earlierRows(ctx context.Context, x *Executor, who Caller, how byte, key string) ([][]any, error) {
 	t := p.table
 	q := firn.SQLQuery{
-		SQL: "SELECT * FROM " + schema.Quoted(t.Name) + " WHERE _key " + condition, Args: []any{key},
+		SQL: fmt.Sprintf("SELECT * FROM %s WHERE _key %s ? ORDER BY _key LIMIT %d", schema.Quoted(t.Name), operators[how], p.limit+1), Args: []any{key},
 		AllowIncomplete: true, Consistency: firn.Consistency{AtLeast: t.Position},
 	}
+	at := schema.Present >> 1
 	if t.History && p.at.Copy.Position > 0 {
-		q.At = firn.PositionPoint(p.at.Copy.Position)
+		q.At, at = firn.PositionPoint(p.at.Copy.Position), p.at.Copy.Position
 	}
 	result, err := x.Query(ctx, q, who)
 	if errors.Is(err, firn.ErrInvalid) && !q.At.IsZero() {
-		q.At = firn.Point{}
+		q.At, at = firn.Point{}, schema.Present>>1
 		result, err = x.Query(ctx, q, who)
 	}
-	if err == nil && result.Views[0].Version != t.Version {
-		return nil, firn.Errorf(firn.ErrUnavailable, "the view %s got a new version while its feed was read; try again", t.Name)
+	if err != nil {
+		return nil, err
 	}
-	return result.Rows, err
+	var failed [][]any
+	keys := allKeys
+	keys.narrow(how, key)
+	err = x.readView(ctx, t.Name, q.Consistency, who, func(db *schema.DB, now *table, _ *schema.Catalog) (err error) {
+		if result.Views[0].Version != t.Version || now.Version != t.Version {
+			return firn.Errorf(firn.ErrUnavailable, "the view %s got a new version while its feed was read; try again", t.Name)
+		}
+		failed, err = p.failedRows(db, now, keys, at, result.Rows)
+		return err
+	})
+	return slices.SortedFunc(slices.Values(append(failed, result.Rows...)), compareKeys), err
 }
+
+// failedRows is earlierRows for the last values of the failed rows that a query has not found.
+func (p *pager) failedRows(db *schema.DB, t *table, keys keyRange, at firn.Position, found [][]any) (rows [][]any, _ error) {
+	sql := "SELECT key, " + p.values() + " FROM #last_values WHERE key >= ?1 AND key < ?2 AND since <= ?3 ORDER BY key"
+	total := 0
+	err := t.eachInWhile(db, t.permitted.ranges().within(keys), sql, func(stmt *sqlite3.Stmt) bool {
+		row, _ := p.rowIn(stmt)
+		if _, isFound := slices.BinarySearchFunc(found, row, compareKeys); isFound {
+			return true
+		}
+		wasFull := len(rows) >= p.limit || total >= feedPageBytes
+		rows, total = append(rows, row), total+wire.SQLRowBytes(row)
+		return !wasFull
+	}, at)
+	return rows, err
+}
+
+func compareKeys(x, y []any) int { return strings.Compare(x[0].(string), y[0].(string)) }
 
 // addEarlier adds rows until the page is full, and returns the others.
 func (p *pager) addEarlier(rows [][]any) [][]any {

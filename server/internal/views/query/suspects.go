@@ -1,6 +1,8 @@
 package query
 
 import (
+	"strings"
+
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
@@ -21,7 +23,7 @@ const (
 // suspects has the rows of a view that such events were probably meant for.
 type suspects struct {
 	failures []firn.ViewFailure
-	byKey    map[string]*firn.ViewFailure // nil: the run has not looked yet
+	byKey    map[string]*firn.ViewFailure // in lower case; nil: the run has not looked yet
 }
 
 // eventMeantFor returns a failed event that is missing from a row, as far as can be told; or nil.
@@ -35,12 +37,12 @@ func (r *run) eventMeantFor(db *schema.DB, t *table, key string) (*firn.ViewFail
 	if len(s.failures) > suspectEventsMax {
 		return &s.failures[0], nil
 	}
-	for i := 0; i < len(s.failures) && t.Replaces(); i++ {
-		if definition.HasWholeName(key, s.failures[i].Stream) {
+	for i := 0; i < len(s.failures) && t.HasEach(); i++ {
+		if t.NamesStream(key, s.failures[i].Stream) {
 			return &s.failures[i], nil
 		}
 	}
-	return s.byKey[key], nil
+	return s.byKey[strings.ToLower(key)], nil
 }
 
 func (r *run) findSuspects(db *schema.DB, t *table) error {
@@ -69,14 +71,14 @@ func (r *run) addSuspects(db *schema.DB, t *table, f *firn.ViewFailure) error {
 			return err
 		}
 		for _, target := range likely {
-			t.suspects.byKey[target.Key] = f
+			t.suspects.byKey[strings.ToLower(target.Key)] = f
 		}
 	}
 	if !t.Remembers() {
 		return nil
 	}
 	from := f.Revision - min(f.Revision, suspectSourcesBack) // its key may be that of an earlier event
-	add := func(stmt *sqlite3.Stmt) { t.suspects.byKey[stmt.ColumnText(0)] = f }
+	add := func(stmt *sqlite3.Stmt) { t.suspects.byKey[strings.ToLower(stmt.ColumnText(0))] = f }
 	_, err := t.EachSource(db, r.store.Positions(f.Stream, from, f.Revision, t.Position), f.Stream, from, f.Revision, add)
 	return err
 }

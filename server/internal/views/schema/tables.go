@@ -125,7 +125,10 @@ func (l *Layout) CreateTables(db *DB) error {
 	for i, index := range l.Indexes {
 		sql += fmt.Sprintf("CREATE INDEX #index%d ON #rows (%s);", i, strings.Join(index, ", "))
 	}
-	return db.Exec(l.Statement(sql).String())
+	if err := db.Exec(l.Statement(sql).String()); err != nil {
+		return err
+	}
+	return l.CreateLastValues(db)
 }
 
 // RowStatements read and write whole rows.

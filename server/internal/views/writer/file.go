@@ -193,6 +193,9 @@ func (w *Writer) loadBuild(s schema.StoredBuild, p *schema.Layout, mayBeOld bool
 			return err
 		}
 	}
+	if err := p.CreateLastValues(w.db); err != nil {
+		return err
+	}
 	b := w.newBuild(p)
 	b.Progress, w.builds = s.Progress, append(w.builds, b)
 	if !b.NotesTruncations {

@@ -207,7 +207,19 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 		return nil
 	}
 	r.state = nil
+	if err := b.storeLastValues(r.key, before); err != nil {
+		return err
+	}
 	return b.recordFailure(r.key, &t.Event, failure)
+}
+
+// storeLastValues keeps the version that a failure ends; see schema/lastvalues.go.
+func (b *build) storeLastValues(key string, v version) error {
+	if v.values == nil {
+		return nil
+	}
+	insert := b.Statement("INSERT INTO #last_values VALUES (?, ?, ?" + strings.Repeat(", ?", len(v.values)) + ")")
+	return b.db.Run(insert, append([]any{key, v.since, schema.Bool(v.partial)}, v.values...)...)
 }
 
 func (b *build) addVersion(r *row, ended *past.Ended) error {
