@@ -19,7 +19,7 @@ func TestTenantsUseTheIndexesOfAnAdmin(t *testing.T) {
 	random, n := rand.New(rand.NewPCG(testenv.Seed(t), 0)), start(t)
 	n.define(`{view: bills, category: [a, b], row_security: true, history: false, indexes: [[org, total], total, [state, due], [n, _key]],
 columns: {org: text, total: decimal, state: text, due: time, n: integer}}`)
-	sizes := map[string]int{"big": 1500, "low": 100, "few": 6}
+	sizes := map[string]int{"big": 1500, "low": 200, "few": 6}
 	var parts []firn.Write
 	for _, org := range []string{"big", "low", "few"} {
 		for i := range sizes[org] {

@@ -42,8 +42,9 @@ type permittedCursor struct {
 }
 
 const (
-	sortedRowsFree = 32
-	sortedRowCost  = 2 // in skipped rows
+	sortedRowsFree = 128
+	sortedRowCost  = 2  // in skipped rows
+	pageRows       = 32 // that a statement is taken to want of an order
 
 	// sortedRangesMax leaves room for other parameters. A caller with more ranges of keys only walks.
 	sortedRangesMax = firn.SQLArgsMax/2 - 50
@@ -154,11 +155,15 @@ func (c *permittedCursor) startWith(sql string, ranges keyRanges, values []any) 
 	return err
 }
 
-// isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for.
+// isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for, or will by the end of a page.
 func (c *permittedCursor) isSortingCheaper() (_ bool, err error) {
-	most := max(sortedRowsFree, c.skipped/sortedRowCost)
+	skips := c.skipped
+	if c.plan.order != "" {
+		skips *= max(1, pageRows/(c.given+1))
+	}
+	most := max(sortedRowsFree, skips/sortedRowCost)
 	rows := most
-	c.skipMax = 4 * most * sortedRowCost
+	c.skipMax = 4 * max(pageRows, c.skipped)
 	switch {
 	case c.plan.order == "":
 		count := func(stmt *sqlite3.Stmt) { rows = stmt.ColumnInt64(0) }
