@@ -194,3 +194,59 @@ func TestTypesOfTimesInIndexedText(t *testing.T) {
 		n.wantAnswer(firn.SQLQuery{SQL: "SELECT count(*) FROM logs WHERE " + condition}, want)
 	}
 }
+
+func TestMisspeltDaysFailWhereverAnIndexHasThem(t *testing.T) {
+	t.Parallel()
+	days := map[string][]string{
+		"sound": {"0001-01-01", "2026-02-28", "2026-03-01", "2026-03-01 10:00", "2026-03-02", "2100-01-01", "9999-12-31"},
+		"late":  {"2026-03-02", "2100-01-01", "31.01.2026", "9999-12-31"},
+		"last":  {"2026-03-02", "soon"},
+		"early": {"0001-01-01", "03/01/2027", "1850-01-01", "2026-03-02"},
+		"first": {"03/01/2027", "2026-03-02"},
+	}
+	n := start(t)
+	for org, all := range days {
+		for i, day := range all {
+			n.append(fmt.Sprintf("log-%s-%d", org, i), fmt.Sprintf(`L {"org": %q, "day": %q}`, org, day))
+		}
+		n.define(fmt.Sprintf(`{view: %s_days, category: log, prefix: log-%[1]s-, columns: {day: text}, indexes: [day]}`, org))
+	}
+	n.define(`{view: logs, category: log, columns: {org: text, day: text}, indexes: [[org, day], [_position, day]]}`)
+	for condition, count := range map[string]string{
+		"day >= date('2026-03-01')":                                       "[[5]]",
+		"date('2026-03-01') >= day":                                       "[[3]]",
+		"day BETWEEN date('2026-03-01') AND date('2026-03-02')":           "[[3]]",
+		"day > date('2026-03-01') AND day < date('2026-03-01', '+1 day')": "[[1]]",
+	} {
+		n.want("SELECT count(*) FROM sound_days WHERE "+condition, count)
+		n.want("SELECT count(*) FROM logs WHERE org = ? AND "+condition, count, "sound")
+		n.want("SELECT count(*) FROM logs WHERE "+condition+" AND org = ?", count, "sound")
+		for org, bad := range map[string]string{"late": "31.01.2026", "last": "soon", "early": "03/01/2027", "first": "03/01/2027"} {
+			n.refuses("SELECT count(*) FROM "+org+"_days WHERE "+condition, firn.ErrInvalid, bad)
+		}
+	}
+	n.refuses("SELECT count(*) FROM logs WHERE org = 'first' AND day > date('2026-03-01')", firn.ErrInvalid, "03/01/2027")
+	n.refuses("SELECT count(*) FROM logs WHERE org = 'last' AND day < now()", firn.ErrInvalid, "soon")
+	n.want("SELECT count(*) FROM first_days WHERE pg_input_is_valid(day, 'date') AND day > date('2026-03-01')", "[[1]]")
+	n.want("SELECT count(*) FROM first_days WHERE _key = 'log-first-1' AND day > date('2026-03-01')", "[[1]]")
+
+	for _, condition := range []string{"org = 'sound' AND day > date(now())", "org = 'sound' AND day > now()"} {
+		plan := rowsText(n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN SELECT count(*) FROM logs WHERE " + condition}).Rows)
+		if strings.Contains(plan, "SCAN") || strings.Count(plan, "org=?") != 2 {
+			t.Errorf("%s reads other rows than those of its org: %s", condition, plan)
+		}
+	}
+}
+
+func TestColumnsInJSON(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for i, data := range []string{`{"ok": true, "j": {"a": [1.10, "x y"]}}`, `{"ok": false, "j": {"a": []}}`, `{"j": "7"}`, `{"j": 7}`, `{}`} {
+		n.append(fmt.Sprint("doc-", i), "D "+data)
+	}
+	n.define(`{view: docs, category: doc, columns: {ok: boolean, j: json}}`)
+	n.want(`SELECT count(*) FROM docs WHERE json_array(ok, j) = '[' || iif(ok, 'true', NOT ok, 'false', 'null') || ',' || coalesce(json(j), 'null') || ']'`, "[[5]]")
+	n.want(`SELECT CAST(json_group_array(ok ORDER BY _key) AS text) = '[true,false,null,null,null]' FROM docs`, "[[1]]")
+	n.want(`SELECT json_array_length(j, ?) FROM docs ORDER BY _key`, "[[2],[0],[null],[null],[null]]", "$.a")
+	n.refuses(`SELECT json_array_length(j, '$') FROM docs`, firn.ErrInvalid, "needs an array")
+}

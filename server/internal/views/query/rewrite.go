@@ -164,7 +164,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	}
 	d.Columns = make([]sqlrewrite.Column, 0, len(t.Columns)+4)
 	add(sqltables.KeyColumns)
-	d.Columns[0].Indexed = true
+	d.Columns[0].Indexed, d.Indexes = true, [][]string{{"_key"}}
 	for i, c := range t.Columns {
 		indexed := slices.ContainsFunc(t.Indexes, func(index []string) bool { return slices.Contains(index, definition.StoredName(i)) })
 		if c.Type == firn.TextColumn && (t.incomplete || name != t.Name || r.at < t.Position) {
@@ -175,6 +175,14 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	if name == t.Name {
 		add(sqltables.RowColumns)
 		d.Keys = [][]string{{"_key"}}
+		columns := slices.Concat(d.Columns[:1], d.Columns[1+len(t.Columns):], d.Columns[1:1+len(t.Columns)]) // as #permitted has them
+		for n := range t.Indexes {
+			var names []string
+			for _, column := range t.indexColumns(n) {
+				names = append(names, columns[column].Name)
+			}
+			d.Indexes = append(d.Indexes, names)
+		}
 		if r.searches(t) {
 			d.Search = &sqlrewrite.Search{Table: "main." + t.TablesPrefix + "search"}
 			for _, i := range t.Search {

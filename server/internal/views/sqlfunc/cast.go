@@ -145,8 +145,8 @@ func (s *Statement) resultReal(ctx sqlite3.Context, text []byte) {
 
 // parseReal refuses a number that would become 0.
 func parseReal(text []byte) (_ float64, ok bool) {
-	f, ok := parseNumber(string(text))
-	return f, ok && (f != 0 || compareNumerals(bytes.Trim(text, spaces), []byte("0")) == 0)
+	f, err := parseNumber(string(text))
+	return f, err == nil && (f != 0 || compareNumerals(bytes.Trim(text, spaces), []byte("0")) == 0)
 }
 
 // inputIsValid is pg_input_is_valid(x, type), which tells whether CAST(x AS type) would succeed.

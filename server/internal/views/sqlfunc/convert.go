@@ -24,7 +24,7 @@ const (
 const ToTruth = "_firn_truth"
 
 // CastTime is [ToTime] for timestamps of every form. A comparison reads only those that begin like
-// 2026-03-01, because [TextBefore] and [TextAfter] must bound them.
+// 2026-03-01, because [DayBound] must bound them.
 const CastTime = "_firn_cast_time"
 
 // OrderTime is [TryTime] for a comparison by order. It fails on a number and on a misspelt time, but
@@ -38,12 +38,9 @@ const (
 	LikeDate     = "_firn_like_date"
 )
 
-// The functions that give a text before and after all ways to write a time. Their second argument is
-// the least or greatest text that is to be bounded.
-const (
-	TextBefore = "_firn_text_before"
-	TextAfter  = "_firn_text_after"
-)
+// DayBound(time, extreme, days) is the date so many days from a time, as an upper bound of texts if days
+// is positive, and else as a lower one. extreme is the greatest or least text that is to be bounded.
+const DayBound = "_firn_day_bound"
 
 // LikeTime writes a time of day such as '9:30' as the function time does.
 const LikeTime = "_firn_like_time"
@@ -53,17 +50,16 @@ const SubDays = "_firn_sub_days"
 
 // IsNumber reports whether SQLite reads a whole text as a number.
 func IsNumber(text string) bool {
-	_, ok := parseNumber(text)
-	return ok
+	_, err := parseNumber(text)
+	return err == nil
 }
 
-func parseNumber(text string) (float64, bool) {
+func parseNumber(text string) (float64, error) {
 	text = strings.Trim(text, spaces)
 	if text == "" || strings.TrimLeft(text, digits+"+-.eE") != "" {
-		return 0, false
+		return 0, strconv.ErrSyntax
 	}
-	f, err := strconv.ParseFloat(text, 64)
-	return f, err == nil
+	return strconv.ParseFloat(text, 64)
 }
 
 // ParseTruth reads the words that PostgreSQL takes for booleans.
@@ -210,17 +206,16 @@ func subtractDays(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-// dayBound gives the date some days from a time, or else a text that bounds nothing. That is also the
-// result if the column has a text that is no time, which the comparison must see in order to fail.
-func dayBound(days int64, unbounded string) scalar {
-	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		r, ok := parseReading(args[0].RawText())
-		r.micros += days * day
-		_, areTimes := parseReading(args[1].RawText())
-		if ok && areTimes && r.excessDays == 0 && year0 <= r.micros && r.micros < year10000 {
-			s.resultText(ctx, r.appendDate(s.buffer[:0]))
-		} else {
-			ctx.ResultText(unbounded)
-		}
+// dayBound bounds nothing if the column has a text that is no time, which the comparison must see in order to fail.
+func dayBound(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	r, ok := parseReading(args[0].RawText())
+	r.micros += args[2].Int64() * day
+	switch _, areTimes := parseReading(args[1].RawText()); {
+	case ok && areTimes && r.excessDays == 0 && year0 <= r.micros && r.micros < year10000:
+		s.resultText(ctx, r.appendDate(s.buffer[:0]))
+	case args[2].Int() > 0:
+		ctx.ResultText("\xff")
+	default:
+		ctx.ResultText("")
 	}
 }

@@ -27,6 +27,9 @@ const (
 // ToJSON(x) is x, for SQLite's functions that build JSON. A fraction is JSON with its digits.
 const ToJSON = "_firn_to_json"
 
+// Embed(json) is json(json) for what is known to be valid and compact, without parsing it.
+const Embed = "_firn_embed"
+
 // Array(json) is its argument, and fails if that is no array.
 const Array = "_firn_array"
 
@@ -72,6 +75,11 @@ func toJSON(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	} else {
 		ctx.ResultValue(args[0])
 	}
+}
+
+func embed(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	ctx.ResultSubtype(JSONSubtype)
 }
 
 func jsonExtract(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

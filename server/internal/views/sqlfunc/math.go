@@ -110,9 +110,9 @@ func partial(name string) scalar {
 	f := partialFunctions[name]
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		if n := s.operand(args[0]); n.typ != sqlite3.NULL {
-			result := f(n.real())
-			ctx.ResultFloat(result)
-			if !isReal(n.real(), n.sign() == 0) || !isReal(result, name != "exp") {
+			x := n.real()
+			result := f(x)
+			if ctx.ResultFloat(result); !isReal(x, x == 0 && n.sign() == 0) || !isReal(result, name != "exp") {
 				s.fail("%s(%v)"+noResult, strings.TrimPrefix(name, "_firn_"), n)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"strconv"
-	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -16,17 +15,8 @@ func NeedsParsing(text []byte) bool {
 	if len(text) <= decimal.Digits && bytes.IndexByte(text, 'e') < 0 && bytes.IndexByte(text, 'E') < 0 {
 		return false
 	}
-	text = bytes.Trim(text, spaces)
-	return isNumeral(string(text)) && !isInteger(text)
-}
-
-// isNumeral is [IsNumber], but also holds for a number that is too large for a real.
-func isNumeral(text string) bool {
-	if text = strings.Trim(text, spaces); strings.TrimLeft(text, digits+"+-.eE") != "" {
-		return false
-	}
-	_, err := strconv.ParseFloat(text, 64)
-	return !errors.Is(err, strconv.ErrSyntax)
+	_, err := parseNumber(string(text))
+	return !errors.Is(err, strconv.ErrSyntax) && !isInteger(bytes.Trim(text, spaces)) // it may be too large for a real
 }
 
 func isInteger(text []byte) bool {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/ncruces/go-sqlite3"
 )
 
@@ -224,14 +225,14 @@ func (s *Statement) noteSpelling(text []byte, spelling uint8, place int, key []b
 	if bytes.IndexByte(text, '.') > 0 {
 		text = bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
 	}
-	seen, keyHash := s.seenAt(place), uint8(hash(key))
+	seen, keyHash := s.seenAt(place), uint8(xxhash.Sum64(key))
 	if seen.spellings == nil {
 		seen.spellings = map[uint8]*[spellingsMax + 2]uint8{}
 	}
 	if seen.spellings[keyHash] == nil {
 		seen.spellings[keyHash] = new([spellingsMax + 2]uint8)
 	}
-	table, i := seen.spellings[keyHash], hash(text)%spellingsMax
+	table, i := seen.spellings[keyHash], xxhash.Sum64(text)%spellingsMax
 	if table[i] |= spelling; table[i] == 1|2 {
 		s.fail("numbers or booleans such as %.40s occur both with and without quotes, and would not match each other; %s", text, castAdvice)
 	}
@@ -244,11 +245,4 @@ func (s *Statement) noteSpelling(text []byte, spelling uint8, place int, key []b
 
 func isPlainNumeral(text []byte) bool {
 	return !slices.ContainsFunc(withoutSign(text), func(c byte) bool { return c-'0' > 9 && c != '.' })
-}
-
-func hash(text []byte) (h uint) {
-	for _, c := range text {
-		h = 31*h + uint(c)
-	}
-	return h
 }

@@ -55,8 +55,8 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
 	}
 	r.addKeyCondition(e, x, y)
-	if anyDiffersInLayout([]*operand{&x, &y}) || p == forOrder && (r.checkDays(x, y) || r.checkDays(y, x)) {
-		r.addDayRange(e, x, e.Op, y)
+	if converts := anyDiffersInLayout([]*operand{&x, &y}); converts || p == forOrder && (r.checkDays(e, s, x, y) || r.checkDays(e, s, y, x)) {
+		r.addDayRange(e, x, e.Op, y, s, converts)
 	}
 }
 
@@ -74,9 +74,9 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	}
 	rows[1].operands[0].rounds, rows[2].operands[0].rounds = roundsUp, roundsDown
 	r.compareRows(forOrder, rows...)
-	if !e.Not && (anyDiffersInLayout([]*operand{&x, &low, &high}) || r.checkDays(x, low, high)) {
-		r.addDayRange(e, x, ast.OpGe, low)
-		r.addDayRange(e, x, ast.OpLe, high)
+	if converts := anyDiffersInLayout([]*operand{&x, &low, &high}); !e.Not && (converts || r.checkDays(e, s, x, low, high)) {
+		r.addDayRange(e, x, ast.OpGe, low, s, converts)
+		r.addDayRange(e, x, ast.OpLe, high, s, converts)
 	}
 }
 

@@ -2,6 +2,7 @@ package sqlrewrite
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
@@ -14,27 +15,69 @@ import (
 // implies a range of texts, which is added for the index. A text such as '31.01.2026' must not be
 // skipped that way, and sorts at an end of the index:
 //
-//	day < now()    (_firn_time(day) < now() AND day < _firn_text_after(now(), (SELECT max(day) FROM t)))
+//	day < now()    (_firn_time(day) < now() AND day < _firn_day_bound(now(), (SELECT max(day) FROM t), 2))
 
-// addDayRange extends the condition e, which implies "x op y". Both are not yet converted.
-func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand) {
+// indexedRows returns a FROM and WHERE for the part of an index that the condition around e reads in the
+// order of a column. It is "" if the column's extremes would take a scan, or if another index selects better.
+func (r *rewriter) indexedRows(e ast.Expr, column operand, s *scope) (best string) {
+	f, named, longest := r.resolved[inner(column.node)], map[string][]ast.Expr{}, 0
+	if f == nil || !column.indexed || column.kind != textKind || column.origin == nil {
+		return ""
+	}
+	for _, c := range s.conditions {
+		if c.Pos() < e.Pos() && e.End() <= c.End() && f.source != nil && f.source.isView {
+			r.findNamed(c, f.source, named) // in the terms before e, so no parameter is repeated before it has its number
+		}
+	}
+	for _, index := range r.tables(column.origin.Table).Indexes {
+		rows, n := "FROM "+quoted(column.origin.Table)+" WHERE 1", 0
+		for ; n < len(index) && index[n] != column.origin.Column && len(named[fold(index[n])]) == 1; n++ {
+			constant, _ := r.repeated(named[fold(index[n])][0])
+			rows += " AND " + quoted(index[n]) + " = " + constant
+		}
+		if n >= longest && slices.Index(index, column.origin.Column) == n {
+			best, longest = rows, n
+		} else if n > longest {
+			best, longest = "", n
+		}
+	}
+	return best
+}
+
+// addDayRange extends the condition e, which implies "x op y". Both are not yet converted. Unless
+// they will be, they are compared as text, and the range needs no margin.
+func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand, s *scope, converts bool) {
+	add := func(column operand, operator, extreme string, time operand, days int) {
+		name, hasName := r.repeated(column.node.(ast.Expr))
+		text, ok := r.repeatedTime(time.node.(ast.Expr))
+		if rows := r.indexedRows(e, column, s); rows != "" && ok && hasName {
+			end := fmt.Sprintf("SELECT %s(%s) %s", extreme, quoted(column.origin.Column), rows)
+			r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s %s(%s, (%s), %d))", name, operator, sqlfunc.DayBound, text, end, days)})
+		}
+	}
 	if op == ast.OpEq || op == ast.OpLt || op == ast.OpLe {
-		r.addDayBound(e, x, "< "+sqlfunc.TextAfter, "max", y)
-		r.addDayBound(e, y, ">= "+sqlfunc.TextBefore, "min", x)
+		add(x, "<", "max", y, 1+asInteger(converts))
+		add(y, ">=", "min", x, -2*asInteger(converts))
 	}
 	if op == ast.OpEq || op == ast.OpGt || op == ast.OpGe {
-		r.addDayRange(e, y, ast.OpLe, x)
+		r.addDayRange(e, y, ast.OpLe, x, s, converts)
 	}
 }
 
 // checkDays makes a column that is ordered as text against dates fail on a text such as '31.01.2026'. It
 // parses only texts outside the usual years, since parsing all would halve the rate of a scan. If it
 // reports true, the comparison needs a range for its index.
-func (r *rewriter) checkDays(column operand, dates ...operand) bool {
+func (r *rewriter) checkDays(e ast.Expr, s *scope, column operand, dates ...operand) bool {
 	name, ok := r.repeated(column.node.(ast.Expr))
 	for _, date := range dates {
 		_, hasRange := r.repeatedTime(date.node.(ast.Expr))
 		ok = ok && areDays(column.value, date.value) && (hasRange || !column.indexed)
+	}
+	filtersView := ok && len(s.sources) == 1 && len(s.conditions) == 1 && s.sources[0].isView && r.columnOf(inner(column.node), s.sources[0]) != ""
+	if filtersView && r.asksOnlyDays(s.conditions[0], e, column.node.(ast.Expr)) && r.indexedRows(e, column, s) != "" {
+		// No other term can exclude such a text, so the index finds it. A test in each row would cost two thirds of the rate.
+		r.wrap(dates[0].node, wrapper{"iif(" + checkEnd(column.origin, "< '190'", ">", "min") + " + " + checkEnd(column.origin, "> '21'", "<", "max") + " >= 0, ", ", NULL)"})
+		return false
 	}
 	if ok {
 		r.wrap(column.node, wrapper{"iif(", fmt.Sprintf(" BETWEEN '190' AND '21' OR %s(%s) NOTNULL, %[2]s, NULL)", sqlfunc.ToTime, name)})
@@ -43,15 +86,22 @@ func (r *rewriter) checkDays(column operand, dates ...operand) bool {
 	return ok
 }
 
-func (r *rewriter) addDayBound(e ast.Expr, column operand, bound, extreme string, time operand) {
-	if !column.indexed || column.kind != textKind || column.origin == nil {
-		return
+// asksOnlyDays reports whether each term of a condition is e, or orders the same column against a date.
+func (r *rewriter) asksOnlyDays(condition, e, column ast.Expr) bool {
+	term, ok := unparenthesized(condition).(*ast.BinaryExpr)
+	if ok && term.Op == ast.OpAnd {
+		return r.asksOnlyDays(term.X, e, column) && r.asksOnlyDays(term.Y, e, column)
 	}
-	name, hasName := r.repeated(column.node.(ast.Expr))
-	if text, ok := r.repeatedTime(time.node.(ast.Expr)); ok && hasName {
-		end := fmt.Sprintf("SELECT %s(%s) FROM %s", extreme, quoted(column.origin.Column), quoted(column.origin.Table))
-		r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s(%s, (%s)))", name, bound, text, end)})
-	}
+	return unparenthesized(condition) == e || ok && isOrder(term.Op) && r.spelling(term.X) == r.spelling(column) && strings.HasPrefix(r.spelling(term.Y), "date (")
+}
+
+// checkEnd returns a count that parses the texts at an end of an index. It parses the extreme only once,
+// since most rows may have 9999-12-31.
+func checkEnd(c *TableColumn, end, within, extreme string) string {
+	column := quoted(c.Column)
+	rows := fmt.Sprintf("FROM %s WHERE %s %s", quoted(c.Table), column, end)
+	last := fmt.Sprintf("SELECT iif(%s(%s(%s)) NOTNULL, %[2]s(%[3]s), NULL) %s", sqlfunc.ToTime, extreme, column, rows)
+	return fmt.Sprintf("(SELECT count(%s(%s)) %s AND %[2]s %[4]s (%s))", sqlfunc.ToTime, column, rows, within, last)
 }
 
 // repeatedTime is like repeated, and also knows the usual ways to compute a time.

@@ -59,7 +59,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 
 func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows relation) {
 	r.spend(stepsPerValue * len(rows.columns))
-	src := &source{relation: relation{columns: make([]field, len(rows.columns)), keys: rows.keys, counting: rows.counting, search: rows.search}, name: fold(name), ref: ref, scope: s}
+	src := &source{relation: relation{columns: make([]field, len(rows.columns)), keys: rows.keys, counting: rows.counting, search: rows.search, isView: rows.isView}, name: fold(name), ref: ref, scope: s}
 	first := make(map[string]int, len(rows.columns))
 	for i, c := range rows.columns {
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
@@ -95,7 +95,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 		return tableFunctions[name]
 	}
 	r.spend(stepsPerValue * len(t.Columns))
-	rows.columns, rows.counting, rows.search = make([]field, len(t.Columns)), t.Counting, t.Search
+	rows = relation{columns: make([]field, len(t.Columns)), counting: t.Counting, search: t.Search, isView: t.Indexes != nil}
 	for i, c := range t.Columns {
 		v := value{kind: kinds[c.Type], affinity: true, indexed: c.Indexed}
 		switch v.kind {

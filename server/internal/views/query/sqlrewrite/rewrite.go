@@ -30,6 +30,7 @@ import (
 type Table struct {
 	Columns []Column
 	Keys    [][]string // each is a set of columns that identifies a row
+	Indexes [][]string // of a view, which has at least that of its key
 
 	Counting *Counting // nil: it cannot merge rows
 	Search   *Search   // nil: it has no index of words

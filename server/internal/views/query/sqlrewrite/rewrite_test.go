@@ -26,7 +26,7 @@ const schema = `CREATE TABLE a (n INTEGER, d BLOB, t TEXT COLLATE instant, s TEX
 
 func testTable(name string) *Table {
 	return map[string]*Table{
-		"a":   {Columns: []Column{{"n", "integer", 0, true}, {"d", "decimal", 2, true}, {"t", "time", 0, true}, {"s", "text", 0, true}, {"j", "json", 0, true}}},
+		"a":   {Columns: []Column{{"n", "integer", 0, true}, {"d", "decimal", 2, true}, {"t", "time", 0, true}, {"s", "text", 0, true}, {"j", "json", 0, true}}, Indexes: [][]string{{"s"}}},
 		"b":   {Columns: []Column{{"u", "time", 0, true}, {"m", "integer", 0, true}}},
 		"one": {Columns: []Column{{"o", "text", 0, true}}},
 	}[name]

@@ -31,6 +31,7 @@ type relation struct {
 
 	counting *Counting // only of a table
 	search   *Search   // the same
+	isView   bool      // and no subquery of one
 }
 
 // source is a relation in a FROM.

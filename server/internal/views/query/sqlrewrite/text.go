@@ -39,12 +39,14 @@ func (r *rewriter) asJSONText(e ast.Node, v value) {
 func (r *rewriter) asJSON(o operand) {
 	o.extracted.root().spells = true
 	f, isCall := o.node.(*ast.FuncCall)
-	switch {
+	switch column := r.resolved[o.node]; {
 	case isCall && o.kind == jsonKind && strings.HasPrefix(fold(f.Name.Name), "json"): // SQLite knows that it is JSON
+	case o.kind == jsonKind && column != nil && column.source != nil && column.source.isView:
+		r.wrap(o.node, call(sqlfunc.Embed))
 	case o.kind == jsonKind || o.holdsJSON:
 		r.wrap(o.node, call("json"))
 	case o.kind == booleanKind:
-		r.wrap(o.node, call("json").around(call(sqlfunc.BooleanText)))
+		r.wrap(o.node, wrapper{"CASE ", " WHEN 1 THEN json('true') WHEN 0 THEN json('false') END"})
 	case o.kind == decimalKind && o.float: // SQLite writes 20.0
 		r.wrap(o.node, call("json").around(decimalText(1)))
 	case o.kind == decimalKind:
@@ -61,12 +63,17 @@ var nullKeyCheck = wrapper{"coalesce(", ", " + sqlfunc.Refuse +
 func (r *rewriter) arrayLength(f *ast.FuncCall, args []operand) {
 	r.asJSONText(args[0].node, args[0].value)
 	r.plainArguments(args[1:])
-	switch column, isRepeated := r.repeated(f.Args[0]); {
+	json, isRepeated := r.repeated(f.Args[0])
+	if len(args) > 1 {
+		path, isAlso := r.repeated(f.Args[1])
+		json, isRepeated = json+" -> "+path, isRepeated && isAlso
+	}
+	switch {
+	case isRepeated && args[0].form == nativeForm: // a call for each row would cost a quarter of the rate
+		r.wrap(f, wrapper{"coalesce(nullif(", ", 0), json_array_length(" + sqlfunc.Array + "(" + json + ")))"})
 	case len(args) > 1:
 		r.replace(spanOf(f.Name), `"->"`)
 		r.wrap(f, call("json_array_length").around(call(sqlfunc.Array)))
-	case isRepeated && args[0].form == nativeForm: // a call for each row would cost a quarter of the rate
-		r.wrap(f, wrapper{"coalesce(nullif(", ", 0), json_array_length(" + sqlfunc.Array + "(" + column + ")))"})
 	default:
 		r.wrap(args[0].node, call(sqlfunc.Array))
 	}
