@@ -57,7 +57,7 @@ const placesMax = 400
 func losesPlaces(x decimal.Fraction, exact bool) bool {
 	const places = 20
 	if exact {
-		return !x.Ends() && x.Magnitude() > decimal.LongDigits-places
+		return !x.Ends() && !x.Within(math.MinInt64, decimal.LongDigits-places)
 	}
 	return x.Magnitude() > decimal.LongDigits/2-places
 }
