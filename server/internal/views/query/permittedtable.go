@@ -44,7 +44,7 @@ type permittedCursor struct {
 const (
 	sortedRowsFree = 128
 	sortedRowCost  = 2  // in skipped rows
-	pageRows       = 32 // that a statement is taken to want of an order
+	pageRows       = 64 // that a statement is taken to want of an order
 
 	// sortedRangesMax leaves room for other parameters. A caller with more ranges of keys only walks.
 	sortedRangesMax = firn.SQLArgsMax/2 - 50
@@ -157,13 +157,12 @@ func (c *permittedCursor) startWith(sql string, ranges keyRanges, values []any) 
 
 // isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for, or will by the end of a page.
 func (c *permittedCursor) isSortingCheaper() (_ bool, err error) {
-	skips := c.skipped
+	most := max(sortedRowsFree, c.skipped/sortedRowCost)
+	c.skipMax = 4 * most * sortedRowCost
 	if c.plan.order != "" {
-		skips *= max(1, pageRows/(c.given+1))
+		most, c.skipMax = max(most, c.skipped*pageRows/(c.given+1)/sortedRowCost), max(pageRows, 4*c.skipped)
 	}
-	most := max(sortedRowsFree, skips/sortedRowCost)
 	rows := most
-	c.skipMax = 4 * max(pageRows, c.skipped)
 	switch {
 	case c.plan.order == "":
 		count := func(stmt *sqlite3.Stmt) { rows = stmt.ColumnInt64(0) }
