@@ -247,6 +247,7 @@ func TestColumnsInJSON(t *testing.T) {
 	n.define(`{view: docs, category: doc, columns: {ok: boolean, j: json}}`)
 	n.want(`SELECT count(*) FROM docs WHERE json_array(ok, j) = '[' || iif(ok, 'true', NOT ok, 'false', 'null') || ',' || coalesce(json(j), 'null') || ']'`, "[[5]]")
 	n.want(`SELECT CAST(json_group_array(ok ORDER BY _key) AS text) = '[true,false,null,null,null]' FROM docs`, "[[1]]")
+	n.want(`SELECT json_array(nullif(j->>'$', false)) = '[7]' FROM docs WHERE _key = 'doc-3'`, "[[1]]")
 	n.want(`SELECT json_array_length(j, ?) FROM docs ORDER BY _key`, "[[2],[0],[null],[null],[null]]", "$.a")
 	n.refuses(`SELECT json_array_length(j, '$') FROM docs`, firn.ErrInvalid, "needs an array")
 }

@@ -112,7 +112,8 @@ func partial(name string) scalar {
 		if n := s.operand(args[0]); n.typ != sqlite3.NULL {
 			x := n.real()
 			result := f(x)
-			if ctx.ResultFloat(result); !isReal(x, x == 0 && n.sign() == 0) || !isReal(result, name != "exp") {
+			ctx.ResultFloat(result)
+			if !isReal(x, x == 0 && n.sign() == 0) || !isReal(result, name != "exp") {
 				s.fail("%s(%v)"+noResult, strings.TrimPrefix(name, "_firn_"), n)
 			}
 		}

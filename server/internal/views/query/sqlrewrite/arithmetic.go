@@ -181,9 +181,7 @@ func (v value) mayBeText() bool {
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
 func (r *rewriter) wantNumber(o operand) value {
 	r.checkNoTime(o.node, o.value)
-	switch {
-	case o.is(isDigits) && !o.is(isLong):
-	case !o.isNumber() && o.kind != nullKind:
+	if isShortInteger := o.is(isDigits) && !o.is(isLong); !isShortInteger && !o.isNumber() && o.kind != nullKind {
 		r.wrap(o.node, call(sqlfunc.ToNumber))
 	}
 	return o.asNumber()

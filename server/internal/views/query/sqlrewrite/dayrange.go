@@ -92,7 +92,8 @@ func (r *rewriter) asksOnlyDays(condition, e, column ast.Expr) bool {
 	if ok && term.Op == ast.OpAnd {
 		return r.asksOnlyDays(term.X, e, column) && r.asksOnlyDays(term.Y, e, column)
 	}
-	return unparenthesized(condition) == e || ok && isOrder(term.Op) && r.spelling(term.X) == r.spelling(column) && strings.HasPrefix(r.spelling(term.Y), "date (")
+	ordersDay := ok && isOrder(term.Op) && r.spelling(term.X) == r.spelling(column) && strings.HasPrefix(r.spelling(term.Y), "date (")
+	return ordersDay || unparenthesized(condition) == e
 }
 
 // checkEnd returns a count that parses the texts at an end of an index. It parses the extreme only once,
@@ -100,8 +101,8 @@ func (r *rewriter) asksOnlyDays(condition, e, column ast.Expr) bool {
 func checkEnd(c *TableColumn, end, within, extreme string) string {
 	column := quoted(c.Column)
 	rows := fmt.Sprintf("FROM %s WHERE %s %s", quoted(c.Table), column, end)
-	last := fmt.Sprintf("SELECT iif(%s(%s(%s)) NOTNULL, %[2]s(%[3]s), NULL) %s", sqlfunc.ToTime, extreme, column, rows)
-	return fmt.Sprintf("(SELECT count(%s(%s)) %s AND %[2]s %[4]s (%s))", sqlfunc.ToTime, column, rows, within, last)
+	others := fmt.Sprintf("SELECT count(%s(%s)) %s AND %[2]s %[4]s [the end]", sqlfunc.ToTime, column, rows, within)
+	return fmt.Sprintf("(SELECT iif(%s([the end]) NOTNULL, (%s), 0) FROM (SELECT %s(%s) AS [the end] %s))", sqlfunc.ToTime, others, extreme, column, rows)
 }
 
 // repeatedTime is like repeated, and also knows the usual ways to compute a time.

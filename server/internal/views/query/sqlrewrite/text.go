@@ -45,6 +45,8 @@ func (r *rewriter) asJSON(o operand) {
 		r.wrap(o.node, call(sqlfunc.Embed))
 	case o.kind == jsonKind || o.holdsJSON:
 		r.wrap(o.node, call("json"))
+	case o.kind == booleanKind && o.loose:
+		r.wrap(o.node, call("json").around(call(sqlfunc.BooleanText)))
 	case o.kind == booleanKind:
 		r.wrap(o.node, wrapper{"CASE ", " WHEN 1 THEN json('true') WHEN 0 THEN json('false') END"})
 	case o.kind == decimalKind && o.float: // SQLite writes 20.0
