@@ -42,8 +42,9 @@ type permittedCursor struct {
 }
 
 const (
-	sortedRowsFree = 32
-	sortedRowCost  = 2 // in skipped rows
+	sortedRowsFree = 128
+	sortedRowCost  = 2  // in skipped rows
+	pageRows       = 64 // that a statement is taken to want of an order
 
 	// sortedRangesMax leaves room for other parameters. A caller with more ranges of keys only walks.
 	sortedRangesMax = firn.SQLArgsMax/2 - 50
@@ -154,11 +155,14 @@ func (c *permittedCursor) startWith(sql string, ranges keyRanges, values []any) 
 	return err
 }
 
-// isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for.
+// isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for, or will by the end of a page.
 func (c *permittedCursor) isSortingCheaper() (_ bool, err error) {
 	most := max(sortedRowsFree, c.skipped/sortedRowCost)
-	rows := most
 	c.skipMax = 4 * most * sortedRowCost
+	if c.plan.order != "" {
+		most, c.skipMax = max(most, c.skipped*pageRows/(c.given+1)/sortedRowCost), max(pageRows, 4*c.skipped)
+	}
+	rows := most
 	switch {
 	case c.plan.order == "":
 		count := func(stmt *sqlite3.Stmt) { rows = stmt.ColumnInt64(0) }
