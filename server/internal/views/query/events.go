@@ -222,12 +222,6 @@ func (c *eventsCursor) Next() error {
 	return nil
 }
 
-// failScan keeps the error for the answer. SQLite gets only its text, and cannot mistake it for its own.
-func (r *run) failScan(err error) error {
-	r.fail(err)
-	return errors.New(err.Error())
-}
-
 func (c *eventsCursor) EOF() bool { return c.stop == nil }
 
 func (c *eventsCursor) RowID() (int64, error) { return int64(c.row.Position), nil }

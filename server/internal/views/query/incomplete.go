@@ -1,7 +1,6 @@
 package query
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
@@ -57,15 +56,15 @@ func (c *permittedCursor) findFailure(keyArgs []sqlite3.Value) (err error) {
 	} else {
 		c.failed, err = c.run.eventMeantFor(db, t, keyArgs[lookup].Text())
 	}
-	if c.failed != nil || err != nil {
-		return c.fail(err)
+	if c.failed != nil && err == nil {
+		err = t.errIncomplete(c.failed)
 	}
 	for ranges := c.keys; len(ranges) > 0 && c.failed == nil && err == nil; {
 		var next keyRange
 		next, ranges = ranges.pop(c.plan.backwards)
 		c.failed, err = t.firstFailure(db, keyRanges{next}, sql+" ORDER BY key"+direction(c.plan.backwards), args...)
 	}
-	return err
+	return c.run.failScan(err)
 }
 
 // checkFailure fails once the cursor has passed the place of the failed row.
@@ -78,18 +77,7 @@ func (c *permittedCursor) checkFailure() error {
 			return nil
 		}
 	}
-	return c.fail(nil)
-}
-
-// fail ends the statement with err, or else because of c.failed.
-func (c *permittedCursor) fail(err error) error {
-	if err == nil {
-		err = c.table.errIncomplete(c.failed)
-	}
-	if !errors.As(err, new(sqlite3.ErrorCode)) { // those pass through SQLite
-		c.run.fail(err)
-	}
-	return err
+	return c.run.failScan(c.table.errIncomplete(c.failed))
 }
 
 // eventWithoutKey returns an event of some streams whose key is null or has failed, or nil.

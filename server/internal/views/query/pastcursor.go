@@ -54,7 +54,7 @@ func (t pastVTab) Open() (sqlite3.VTabCursor, error) {
 func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
 	horizon, err := c.run.horizonOf(c.table)
 	if err != nil {
-		return c.fail(err)
+		return c.run.failScan(err)
 	}
 	if c.table.permitted != nil { // a scan would read the versions of all rows
 		flags |= byKey
@@ -83,7 +83,7 @@ func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error
 		UntilMin: firn.Position(until.from), UntilMax: firn.Position(until.to),
 	}
 	if err := c.start(); err != nil {
-		return c.fail(err)
+		return c.run.failScan(err)
 	}
 	return c.Next()
 }
@@ -196,7 +196,7 @@ func (c *pastCursor) nextByKey() (*past.Version, error) {
 			return nil, err
 		}
 		if err := c.checkWalkCost(); err != nil {
-			return nil, c.fail(err)
+			return nil, c.run.failScan(err)
 		}
 		c.keys++
 		c.walk.Start(key, &trail, c.wanted, c.flags&versionsBackwards != 0)
@@ -228,15 +228,7 @@ func (c *pastCursor) afterRead(allocatedBefore int, err error) error {
 	case errors.Is(err, past.ErrCorrupt):
 		return sqlite3.CORRUPT
 	case c.run.pastBlobs.Allocated > pastBytesMax:
-		return c.fail(schema.ErrMemory)
-	}
-	return err
-}
-
-// fail keeps an error of this package for the answer. Those of SQLite pass through it.
-func (c *pastCursor) fail(err error) error {
-	if !errors.As(err, new(sqlite3.ErrorCode)) {
-		c.run.fail(err)
+		return c.run.failScan(schema.ErrMemory)
 	}
 	return err
 }

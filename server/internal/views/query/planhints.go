@@ -52,8 +52,7 @@ const (
 
 func (r *run) needWordsPlan(next wordsPlan) error {
 	r.words = next
-	r.fail(errNeedsOtherPlan)
-	return errNeedsOtherPlan
+	return r.failScan(errNeedsOtherPlan)
 }
 
 // countMatch is called for each row of a short scan.

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -46,6 +47,15 @@ func declarationOf(columns []firn.Column, hidden ...string) string {
 		declared = append(declared, schema.Quoted(c.Name)+" "+definition.Column{Type: c.Type}.Declared())
 	}
 	return "CREATE TABLE x(" + strings.Join(append(declared, hidden...), ", ") + ")"
+}
+
+// failScan keeps an error of this package for the answer, since SQLite passes on only its text. Errors of
+// SQLite pass through it. err may be nil.
+func (r *run) failScan(err error) error {
+	if err != nil && !errors.As(err, new(sqlite3.ErrorCode)) {
+		r.fail(err)
+	}
+	return err
 }
 
 // buildTable is what the virtual tables of a build have in common.
