@@ -32,10 +32,11 @@ type pastCursor struct {
 
 	flags   int
 	keyed   keyRange // that the statement asks for
+	number  any      // nil, or a float64 that the keys must be close to
 	wanted  past.Range
 	scan    *past.Scan
 	walk    *past.RowWalk
-	trails  trailReader
+	trails  rangeCursor   // at the next key to walk
 	version *past.Version // nil: there is no further one
 	result  sqlite3.Context
 
@@ -43,12 +44,13 @@ type pastCursor struct {
 }
 
 func (t pastVTab) Open() (sqlite3.VTabCursor, error) {
-	r, view := t.reader.run, t.view()
-	if view == nil {
-		return nil, sqlite3.MISUSE
+	trails, err := t.newRangeCursor()
+	if err != nil {
+		return nil, err
 	}
+	r := trails.run
 	r.pastBlobs.DB = &t.reader.DB
-	return &pastCursor{run: r, table: view, tables: r.pastBlobs.Tables(view.Layout)}, nil
+	return &pastCursor{run: r, table: trails.table, tables: r.pastBlobs.Tables(trails.table.Layout), trails: trails}, nil
 }
 
 func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error {
@@ -59,8 +61,7 @@ func (c *pastCursor) Filter(flags int, plan string, args ...sqlite3.Value) error
 	if c.table.permitted != nil { // a scan would read the versions of all rows
 		flags |= byKey
 	}
-	c.flags, c.keyed, c.version = flags, allKeys, nil
-	c.trails = trailReader{db: *c.run.pastBlobs.DB, layout: c.table.Layout, backwards: flags&keysBackwards != 0}
+	c.flags, c.keyed, c.number, c.version = flags, allKeys, nil, nil
 	since, until := span{0, int64(c.table.Position)}, span{int64(horizon) + 1, int64(c.table.Position)}
 	plan = plan[len(pastPlanPrefix):]
 	for i, arg := range args {
@@ -113,7 +114,7 @@ func (c *pastCursor) narrowKeys(how byte, value sqlite3.Value) {
 	case c.comparesAsText(value):
 		key = strconv.FormatInt(value.Int64(), 10)
 	default:
-		c.trails.number = value.Float()
+		c.number = value.Float()
 		return
 	}
 	c.keyed.narrow(how, key)
@@ -126,14 +127,16 @@ func (c *pastCursor) comparesAsText(number sqlite3.Value) bool {
 	return isConstant && number.Type() == sqlite3.INTEGER && !strings.Contains(strings.ToLower(c.run.rewritten.SQL), "cast")
 }
 
+func (c *pastCursor) scans() bool { return c.flags&byKey == 0 }
+
 func (c *pastCursor) start() error {
-	readsAll := c.flags&byKey == 0 || c.keyed == allKeys
+	readsAll := c.scans() || c.keyed == allKeys
 	if readsAll && c.flags&joined != 0 {
 		if err := c.run.countScan(c.table); err != nil {
 			return err
 		}
 	}
-	if c.flags&byKey == 0 {
+	if c.scans() {
 		if c.scan == nil {
 			c.scan = past.NewScan(c.tables)
 		}
@@ -141,65 +144,36 @@ func (c *pastCursor) start() error {
 		if c.table.Additive == nil {
 			return nil
 		}
-		c.trails.onlyWide = true
 	}
 	if c.walk == nil {
 		c.walk = past.NewRowWalk(c.tables)
 	}
 	c.keys, c.steps, c.checkedAtStep = 0, 0, 0
 	c.walk.Start("", &past.Trail{}, c.wanted, false)
-	c.trails.ranges = c.table.permitted.ranges().within(c.keyed)
-	if err := c.trails.fill(); err != nil {
-		return err
-	}
-	if c.flags&needsOneKey != 0 && len(c.trails.unread) > 1 {
-		return c.run.needCopy(c.table)
-	}
-	return nil
+	return c.startTrails()
 }
 
 func (c *pastCursor) Next() (err error) {
 	before := c.run.pastBlobs.Allocated
-	if c.flags&byKey == 0 {
-		c.version, err = c.nextInScan()
-	} else {
-		c.version, err = c.nextByKey()
-	}
+	c.version, err = c.nextVersion()
 	return c.afterRead(before, err)
 }
 
-// nextInScan returns the stored versions, and then those that follow from the ledgers of wide rows.
-func (c *pastCursor) nextInScan() (*past.Version, error) {
-	if v, err := c.scan.Next(); v != nil || err != nil || !c.trails.onlyWide {
-		return v, err
-	}
-	for {
-		if v, err := c.walk.Next(); v != nil || err != nil {
+// nextVersion continues a scan of the stored versions with those that follow from the ledgers of wide rows.
+func (c *pastCursor) nextVersion() (*past.Version, error) {
+	if c.scans() {
+		if v, err := c.scan.Next(); v != nil || err != nil || c.table.Additive == nil {
 			return v, err
 		}
-		key, trail, ok, err := c.trails.next()
-		if !ok || err != nil {
-			return nil, err
-		}
-		c.walk.StartUnstored(key, &trail, c.wanted)
 	}
-}
-
-func (c *pastCursor) nextByKey() (*past.Version, error) {
 	for {
 		c.steps++
-		if v, err := c.walk.Next(); v != nil || err != nil {
+		if v, err := c.walk.Next(); v != nil || err != nil || c.trails.EOF() {
 			return v, err
 		}
-		key, trail, ok, err := c.trails.next()
-		if !ok || err != nil {
+		if err := c.walkNextKey(); err != nil {
 			return nil, err
 		}
-		if err := c.checkWalkCost(); err != nil {
-			return nil, c.run.failScan(err)
-		}
-		c.keys++
-		c.walk.Start(key, &trail, c.wanted, c.flags&versionsBackwards != 0)
 	}
 }
 
@@ -214,7 +188,7 @@ func (c *pastCursor) checkWalkCost() error {
 		return nil
 	}
 	cheaper := false
-	err := c.trails.db.Each(c.table.Statement("SELECT 1 FROM #absent LIMIT 1 OFFSET ?"), func(*sqlite3.Stmt) { cheaper = true }, absentNeeded)
+	err := c.trails.reader.Each(c.table.Statement("SELECT 1 FROM #absent LIMIT 1 OFFSET ?"), func(*sqlite3.Stmt) { cheaper = true }, absentNeeded)
 	if err != nil || cheaper {
 		return err
 	}
@@ -228,9 +202,9 @@ func (c *pastCursor) afterRead(allocatedBefore int, err error) error {
 	case errors.Is(err, past.ErrCorrupt):
 		return sqlite3.CORRUPT
 	case c.run.pastBlobs.Allocated > pastBytesMax:
-		return c.run.failScan(schema.ErrMemory)
+		err = schema.ErrMemory
 	}
-	return err
+	return c.run.failScan(err)
 }
 
 func (c *pastCursor) EOF() bool { return c.version == nil }
@@ -257,5 +231,5 @@ func (c *pastCursor) Column(ctx sqlite3.Context, n int) error {
 
 func (c *pastCursor) Close() error {
 	c.run.pastBlobs.Allocated -= c.held
-	return nil
+	return c.trails.Close()
 }

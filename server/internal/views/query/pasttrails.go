@@ -1,34 +1,9 @@
 package query
 
-import (
-	"github.com/ncruces/go-sqlite3"
+import "github.com/firndb/firn/server/internal/views/past"
 
-	"github.com/firndb/firn/server/internal/views/past"
-	"github.com/firndb/firn/server/internal/views/schema"
-)
-
-// trailReader reads the trails of some keys, also of those that have no row any longer.
-type trailReader struct {
-	db        *schema.DB
-	layout    *schema.Layout
-	backwards bool
-
-	ranges keyRanges // that are left to read; the reader changes them
-	number any       // nil, or a float64 that the keys must be close to
-
-	onlyWide bool
-
-	unread []storedTrail
-}
-
-type storedTrail struct {
-	key   string
-	trail []byte
-}
-
+// A [pastCursor] finds the versions of a key by its trail. Keys that have no row any longer have one too.
 const (
-	trailsAtOnce = 32
-
 	// A real that becomes text may lose digits, hence the tolerance.
 	trailsWhere = ` WHERE key >= ?1 AND key < ?2
 		AND (?3 IS NULL OR key = ?3 OR key + 0.0 = ?3 OR (key - ?3) / ?3 BETWEEN -1e-14 AND 1e-14) AND trail NOT NULL
@@ -36,43 +11,33 @@ const (
 	selectTrails = "SELECT key, trail FROM #rows" + trailsWhere + " UNION ALL SELECT key, trail FROM #absent" + trailsWhere + " ORDER BY key"
 )
 
-func (t *trailReader) next() (key string, _ past.Trail, ok bool, err error) {
-	if len(t.unread) == 0 {
-		err = t.fill()
+// startTrails finds the first key to walk. After a scan, only those of wide rows have versions left.
+func (c *pastCursor) startTrails() error {
+	keys, backwards, onlyWide := c.table.permitted.ranges().within(c.keyed), c.flags&keysBackwards != 0, c.scans()
+	if err := c.trails.start(selectTrails+direction(backwards), keys, backwards, c.number, onlyWide); err != nil {
+		return err
 	}
-	if len(t.unread) == 0 || err != nil {
-		return "", past.Trail{}, false, err
-	}
-	trail, err := past.ParseTrail(t.unread[0].trail)
-	key, t.unread = t.unread[0].key, t.unread[1:]
-	return key, trail, true, err
+	return c.trails.step()
 }
 
-func (t *trailReader) fill() error {
-	sql := selectTrails
-	if t.backwards {
-		sql = selectTrails + " DESC"
+// walkNextKey starts the walk of the key at which the trails are, and finds the one after it.
+func (c *pastCursor) walkNextKey() error {
+	key := c.trails.stmt.ColumnText(0)
+	trail, err := past.ParseTrail(c.trails.stmt.ColumnRawBlob(1))
+	if err != nil {
+		return err
 	}
-	for len(t.ranges) > 0 {
-		next, rest := t.ranges.pop(t.backwards)
-		var last string
-		err := t.db.EachWhile(t.layout.Statement(sql), func(stmt *sqlite3.Stmt) bool {
-			last = stmt.ColumnText(0)
-			t.unread = append(t.unread, storedTrail{last, stmt.ColumnBlob(1, nil)})
-			return len(t.unread) < trailsAtOnce
-		}, next.from, next.to, t.number, t.onlyWide)
-		switch {
-		case err != nil:
-			return err
-		case len(t.unread) < trailsAtOnce:
-			t.ranges = rest
-		case t.backwards:
-			t.ranges[len(rest)].to = last
-			return nil
-		default:
-			t.ranges[0].from = last + "\x00"
-			return nil
-		}
+	if c.scans() {
+		c.walk.StartUnstored(key, &trail, c.wanted)
+		return c.trails.step()
 	}
-	return nil
+	if err := c.checkWalkCost(); err != nil {
+		return err
+	}
+	c.keys++
+	c.walk.Start(key, &trail, c.wanted, c.flags&versionsBackwards != 0)
+	if err := c.trails.step(); err != nil || c.trails.EOF() || c.flags&needsOneKey == 0 {
+		return err
+	}
+	return c.run.needCopy(c.table)
 }

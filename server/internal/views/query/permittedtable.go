@@ -7,7 +7,6 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views/schema"
 )
 
 // A build's #permitted is a virtual table with those of #rows that the caller may read. It fails where
@@ -143,15 +142,7 @@ func (c *permittedCursor) begin(valuesFit bool) error {
 	if c.walks = true; c.plan.order != "" {
 		ranges = keyRanges{{c.keys[0].from, c.keys[len(c.keys)-1].to}}
 	}
-	return c.startWith(c.plan.walkSQL, ranges, c.values)
-}
-
-func (c *permittedCursor) startWith(sql string, ranges keyRanges, values []any) error {
-	err := c.start(sql, ranges, c.plan.backwards)
-	for i := 0; i < len(values) && err == nil; i++ {
-		err = schema.Bind(c.stmt, 3+i, values[i])
-	}
-	return err
+	return c.start(c.plan.walkSQL, ranges, c.plan.backwards, c.values...)
 }
 
 // isSortingCheaper counts the rows to sort, but only as far as the skipped ones have paid for.
@@ -172,13 +163,13 @@ func (c *permittedCursor) isSortingCheaper() (_ bool, err error) {
 // sort puts the cursor after the rows that it has given.
 func (c *permittedCursor) sort(where string) (err error) {
 	if c.walks = false; c.plan.order == "" {
-		err = c.startWith(c.plan.indexSQL, c.keys, c.values)
+		err = c.start(c.plan.indexSQL, c.keys, c.plan.backwards, c.values...)
 	} else {
 		values := slices.Clone(c.values)
 		for _, r := range c.keys {
 			values = append(values, r.from, r.to)
 		}
-		err = c.startWith(c.plan.sortSQL(where, len(c.keys)), keyRanges{allKeys}, values)
+		err = c.start(c.plan.sortSQL(where, len(c.keys)), keyRanges{allKeys}, c.plan.backwards, values...)
 	}
 	for i := int64(0); i < c.given && err == nil; i++ {
 		err = c.step()

@@ -98,8 +98,9 @@ func (t buildTable) newRangeCursor() (rangeCursor, error) {
 	return rangeCursor{reader: t.reader, run: t.reader.run, table: view}, nil
 }
 
-// start puts the cursor before the first row. The statement gets the bounds of each range as ?1 and ?2.
-func (c *rangeCursor) start(sql string, ranges keyRanges, backwards bool) (err error) {
+// start puts the cursor before the first row. The statement gets the bounds of each range as ?1 and ?2,
+// and the values after them.
+func (c *rangeCursor) start(sql string, ranges keyRanges, backwards bool, values ...any) (err error) {
 	if c.stmt != nil && c.sql.SQL != sql {
 		c.release()
 	}
@@ -110,7 +111,11 @@ func (c *rangeCursor) start(sql string, ranges keyRanges, backwards bool) (err e
 		}
 	}
 	c.ranges, c.backwards, c.hasRow = ranges, backwards, false
-	return c.stmt.Reset()
+	err = c.stmt.Reset()
+	for i := 0; i < len(values) && err == nil; i++ {
+		err = schema.Bind(c.stmt, 3+i, values[i])
+	}
+	return err
 }
 
 // step moves to the next row.
