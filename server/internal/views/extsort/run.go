@@ -55,9 +55,10 @@ func (w *runWriter) endBlock() error {
 
 // run is a cursor in a run.
 type run struct {
-	offset, end   int64 // of the blocks that were not read yet
-	block, unread []byte
-	key, value    []byte // key is nil at the end
+	offset, end int64 // of the blocks that were not read yet
+	block       []byte
+	unread      codec.Reader
+	key, value  []byte // key is nil at the end
 }
 
 // runReader moves cursors. They share its buffer.
@@ -67,17 +68,16 @@ type runReader struct {
 }
 
 func (rr *runReader) advance(r *run) error {
-	if len(r.unread) == 0 && r.offset == r.end {
+	if len(r.unread.Rest) == 0 && r.offset == r.end {
 		r.key = nil
 		return nil
 	}
-	if len(r.unread) == 0 {
+	if len(r.unread.Rest) == 0 {
 		if err := rr.readBlock(r); err != nil {
 			return err
 		}
 	}
-	r.key, r.unread = cutField(r.unread)
-	r.value, r.unread = cutField(r.unread)
+	r.key, r.value = r.unread.Bytes(), r.unread.Bytes()
 	return nil
 }
 
@@ -100,13 +100,8 @@ func (rr *runReader) readBlock(r *run) (err error) {
 	if r.block, err = snappy.Decode(r.block[:cap(r.block)], rr.stored); err != nil {
 		return ErrCorrupt
 	}
-	r.offset, r.unread = start+length, r.block
+	r.offset, r.unread.Rest = start+length, r.block
 	return nil
-}
-
-func cutField(b []byte) (field, rest []byte) {
-	length, n := binary.Uvarint(b)
-	return b[n:][:length], b[n:][length:]
 }
 
 func resized(b []byte, length int) []byte { return slices.Grow(b[:0], length)[:length] }
