@@ -40,7 +40,7 @@ type Options struct {
 	// CatchUp returns once the engine has applied all that the cluster has committed.
 	CatchUp func(context.Context) error
 
-	// Ended is called after each query, and after each run of a watch's query. It may be nil.
+	// Ended is called after each query, and after each run of a watch's query.
 	Ended func(query.Ended)
 
 	Cores  *cores.Scheduler

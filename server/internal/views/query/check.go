@@ -29,14 +29,11 @@ func (x *Executor) CheckFile(ctx context.Context) (faults []string) {
 
 // RunTrial runs the trial build of a view with the slot, the core and the time limit of a query.
 func (x *Executor) RunTrial(caller context.Context, view string, build func(context.Context) error) error {
-	ctx, cancel := x.limited(caller)
-	defer cancel()
-	err := x.read(ctx, func(ctx context.Context, _ *reader, _ *schema.Catalog) error { return build(ctx) })
-	if schema.IsFull(err) {
-		return firn.Errorf(firn.ErrTooLarge, "checking the view %s needs more than %d MiB of temporary files, or more than this node's disk can spare; free disk space, or make its rows smaller", view, x.files.TempBytesMax()>>20)
-	}
-	if err != nil {
-		return x.explain(caller, ctx, "", 0, err)
-	}
-	return nil
+	return x.withinLimit(caller, func(ctx context.Context) error {
+		err := x.read(ctx, func(ctx context.Context, _ *reader, _ *schema.Catalog) error { return build(ctx) })
+		if schema.IsFull(err) {
+			return firn.Errorf(firn.ErrTooLarge, "checking the view %s needs more than %d MiB of temporary files, or more than this node's disk can spare; free disk space, or make its rows smaller", view, x.files.TempBytesMax()>>20)
+		}
+		return err
+	})
 }

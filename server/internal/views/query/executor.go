@@ -28,7 +28,7 @@ type Options struct {
 	CatchUp func(context.Context) error
 	// ReportCorruption is called, on a new goroutine, when the file of a catalog cannot be used.
 	ReportCorruption func(*schema.Catalog, error)
-	// Ended is called after each query, and after each run of a watch's query. It may be nil.
+	// Ended is called after each query, and after each run of a watch's query.
 	Ended func(Ended)
 
 	Cores *cores.Scheduler

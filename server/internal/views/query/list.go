@@ -42,11 +42,9 @@ func (x *Executor) List(ctx context.Context, who Caller) ([]firn.View, error) {
 
 // describePart replaces the counts of a view by those of the caller's part.
 func (x *Executor) describePart(caller context.Context, p *schema.Layout, who Caller, view *firn.View) error {
-	ctx, cancel := x.limited(caller)
-	defer cancel()
 	var rows int64
 	var gaps firn.ViewGaps
-	err := x.read(ctx, func(_ context.Context, reader *reader, _ *schema.Catalog) error {
+	count := func(_ context.Context, reader *reader, _ *schema.Catalog) error {
 		t, err := reader.tableFor(p, who)
 		if err != nil || !t.Serving {
 			return err
@@ -56,13 +54,11 @@ func (x *Executor) describePart(caller context.Context, p *schema.Layout, who Ca
 		}
 		gaps, err = t.gapsAt(reader.DB, t.Position)
 		return err
-	})
-	if err != nil {
-		return x.explain(caller, ctx, "", 0, err)
 	}
+	err := x.withinLimit(caller, func(ctx context.Context) error { return x.read(ctx, count) })
 	view.Rows, view.Bytes, view.FirstTruncated = uint64(rows), 0, gaps.FirstTruncated
 	view.Failed, view.Partial, view.Keyless, view.FirstKeyless = gaps.Failed, gaps.Partial, gaps.Keyless, gaps.FirstKeyless
-	return nil
+	return err
 }
 
 // Status describes all views without waiting.

@@ -124,7 +124,7 @@ func (x *Executor) Query(caller context.Context, q firn.SQLQuery, who Caller) (r
 		if err != nil && caller.Err() != nil {
 			ended.Err = context.Cause(caller) // a door cancels at the caller's time limit
 		}
-		x.report(ended)
+		x.ended(ended)
 	}()
 	if first, err = x.newRun(&q, who); err != nil {
 		return result, err
@@ -151,12 +151,6 @@ type Ended struct {
 	Queued   time.Duration // the part of Took in which it has waited for a slot or a core
 	Rows     int
 	Err      error
-}
-
-func (x *Executor) report(query Ended) {
-	if x.ended != nil {
-		x.ended(query)
-	}
 }
 
 // attempt runs copies of first until one answers, fails for good, or has to wait for a view.
@@ -190,6 +184,16 @@ func isLocal(c firn.Consistency) bool { return c.Local || c.AtLeast > 0 }
 // limited returns a context that ends at the ordinary time limit, or when the node stops.
 func (x *Executor) limited(caller context.Context) (context.Context, context.CancelFunc) {
 	return x.limitedTo(caller, x.timeMax)
+}
+
+// withinLimit does work that is no user's statement under the ordinary time limit, and explains its error.
+func (x *Executor) withinLimit(caller context.Context, work func(context.Context) error) error {
+	ctx, cancel := x.limited(caller)
+	defer cancel()
+	if err := work(ctx); err != nil {
+		return x.explain(caller, ctx, "", 0, err)
+	}
+	return nil
 }
 
 func (x *Executor) limitedTo(caller context.Context, limit time.Duration) (context.Context, context.CancelFunc) {

@@ -27,17 +27,9 @@ const giveWayTime = time.Second
 // queryInTurn answers the query of a watch. The wait for a turn does not count towards its time
 // limit. use is called within the turn, which bounds the results in memory.
 func (x *Executor) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller, lastTook time.Duration, use func(*firn.SQLResult, *run, time.Duration) error) error {
-	wait := func(until func(context.Context) error) error {
-		limited, cancel := x.limited(ctx)
-		defer cancel()
-		if err := until(limited); err != nil {
-			return x.explain(ctx, limited, q.SQL, 0, err)
-		}
-		return nil
-	}
 	queue := x.turnsFor(lastTook)
 	due := queue.due(cmp.Or(lastTook, firstRunCost))
-	err := wait(func(ctx context.Context) error {
+	err := x.withinLimit(ctx, func(ctx context.Context) error {
 		_, err := x.current(ctx)
 		return err
 	})
@@ -46,7 +38,7 @@ func (x *Executor) queryInTurn(ctx context.Context, q *firn.SQLQuery, who Caller
 		if r, err = x.takeTurn(ctx, q, who, queue, due, use); !errors.Is(err, errNotReady) {
 			break
 		}
-		err = wait(func(ctx context.Context) error { return x.awaitViews(ctx, r) })
+		err = x.withinLimit(ctx, func(ctx context.Context) error { return x.awaitViews(ctx, r) })
 	}
 	return err
 }
@@ -85,11 +77,11 @@ func (x *Executor) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, q
 	ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Watch: true, Took: time.Since(begun), Queued: queueTimeOf(limited).sum()}
 	if err != nil {
 		ended.Err = x.explain(ctx, limited, q.SQL, first.restarts, err)
-		x.report(ended)
+		x.ended(ended)
 		return r, ended.Err
 	}
 	ended.Rows = len(result.Rows)
-	x.report(ended)
+	x.ended(ended)
 	return r, use(&result, r, ended.Took)
 }
 
