@@ -18,8 +18,7 @@ import (
 // DB is a connection to SQLite. One goroutine at a time may use it.
 type DB struct {
 	*sqlite3.Conn
-	prepared     map[Statement]*sqlite3.Stmt
-	residueNoted bool
+	prepared map[Statement]*sqlite3.Stmt
 }
 
 // Statement is Firn's own SQL, in which # is replaced by the prefix of a build's tables.

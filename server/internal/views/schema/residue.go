@@ -13,10 +13,9 @@ const (
 
 // NoteResidue is called in the transaction that removes such rows.
 func (c *DB) NoteResidue() error {
-	if c.residueNoted {
-		return nil
+	if has, err := c.HasResidue(); has || err != nil {
+		return err
 	}
-	c.residueNoted = true
 	return c.Exec(markResidue)
 }
 
@@ -25,9 +24,6 @@ func (c *DB) HasResidue() (has bool, err error) {
 	err = c.Each(Statement{SQL: "PRAGMA user_version"}, func(stmt *sqlite3.Stmt) { has = stmt.ColumnInt(0) == 0 })
 	return has, err
 }
-
-// NoteRollback must accompany each rollback, which may undo [DB.NoteResidue].
-func (c *DB) NoteRollback() { c.residueNoted = false }
 
 // ClearResidue records that the file was rewritten.
 func (c *DB) ClearResidue() error { return c.Exec(markNoResidue) }

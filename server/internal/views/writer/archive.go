@@ -154,7 +154,6 @@ func (b *build) undoIfArchiveFails(work func() error) (cold, err error) {
 	if engine.FromArchive(err) || errors.Is(err, errSlowArchive) {
 		b.dropFollower()
 		b.Progress = before
-		b.db.NoteRollback()
 		b.forgetDeferred()
 		cold, err = err, b.db.Run(schema.Statement{SQL: "ROLLBACK TO cold"})
 	}

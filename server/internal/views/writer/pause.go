@@ -134,7 +134,6 @@ func (w *Writer) undoSlice(s engine.Sight, largest *build) error {
 	}
 	w.db.CloseStatements()
 	w.builds = nil
-	w.db.NoteRollback()
 	w.opened++ // the builds count their changes from zero
 	if err := w.loadBuilds(); err != nil {
 		return err

@@ -85,7 +85,6 @@ func (b *build) verifySample(ctx context.Context, s engine.Sight, hasTime func()
 		return err // closing the file rolls it back
 	}
 	b.Progress, b.changes = before, changes
-	b.db.NoteRollback()
 	b.forgetDeferred()
 	return b.db.Exec("ROLLBACK")
 }
