@@ -37,11 +37,12 @@ const (
 type DiskGuard struct {
 	Disk
 
-	mu        sync.Mutex
-	walBytes  int64 // in use; a checkpoint grows the file by at most as much
-	unprobed  int64 // bytes admitted since lastRoom was read
-	lastRoom  int64
-	borrowing bool
+	walBytes  atomic.Int64 // in use; a checkpoint grows the file by at most as much
+	borrowing atomic.Bool
+
+	mu       sync.Mutex
+	unprobed int64 // bytes admitted since lastRoom was read
+	lastRoom int64
 }
 
 // Room returns the free bytes above the reserve, after a checkpoint. It can be negative.
@@ -54,7 +55,7 @@ func (g *DiskGuard) Room() int64 {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.lastRoom, g.unprobed = room-g.walBytes, 0
+	g.lastRoom, g.unprobed = room-g.WALBytes(), 0
 	return g.lastRoom
 }
 
@@ -63,8 +64,8 @@ func (g *DiskGuard) Admit(bytes, margin int64) error {
 	g.mu.Lock()
 	g.unprobed += bytes
 	fits := g.unprobed < probeEveryBytes && g.lastRoom-g.unprobed >= margin
-	exempt := g.borrowing && margin == WriteMarginBytes
 	g.mu.Unlock()
+	exempt := g.borrowing.Load() && margin == WriteMarginBytes
 	if fits || exempt || g.Room()-bytes >= margin {
 		return nil
 	}
@@ -74,28 +75,13 @@ func (g *DiskGuard) Admit(bytes, margin int64) error {
 // Borrow lets the writer use the reserve, as the commands that delete events do. It is for the small
 // transactions without which no space could be given back.
 func (g *DiskGuard) Borrow(write func() error) error {
-	set := func(borrowing bool) {
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		g.borrowing = borrowing
-	}
-	set(true)
-	defer set(false)
+	g.borrowing.Store(true)
+	defer g.borrowing.Store(false)
 	return write()
 }
 
 // WALBytes returns how much of the WAL is in use.
-func (g *DiskGuard) WALBytes() int64 {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.walBytes
-}
-
-func (g *DiskGuard) setWAL(bytes int64) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.walBytes = bytes
-}
+func (g *DiskGuard) WALBytes() int64 { return g.walBytes.Load() }
 
 func (g *DiskGuard) write(f io.WriterAt, p []byte, offset int64) (int, error) {
 	n, err := f.WriteAt(p, offset)
@@ -144,30 +130,30 @@ func newWALFile(f vfs.File, disk *DiskGuard) (vfs.File, error) {
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	disk.setWAL(size)
+	disk.walBytes.Store(size)
 	return walFile{f, disk}, nil
 }
 
 func (f walFile) WriteAt(p []byte, offset int64) (int, error) {
 	if offset == 0 { // a new header: all earlier frames are in the file
-		f.disk.setWAL(0)
+		f.disk.walBytes.Store(0)
 	}
 	if end, used := offset+int64(len(p)), f.disk.WALBytes(); end > used {
 		if err := f.disk.Admit(2*(end-used), WriteMarginBytes); err != nil {
 			return 0, err
 		}
-		f.disk.setWAL(end)
+		f.disk.walBytes.Store(end)
 	}
 	return f.disk.write(f.File, p, offset)
 }
 
 func (f walFile) Truncate(size int64) error {
-	f.disk.setWAL(min(f.disk.WALBytes(), size))
+	f.disk.walBytes.Store(min(f.disk.WALBytes(), size))
 	return f.File.Truncate(size)
 }
 
 func (f walFile) Close() error {
-	f.disk.setWAL(0)
+	f.disk.walBytes.Store(0)
 	return f.File.Close()
 }
 
