@@ -88,13 +88,3 @@ func (w *Writer) scaleSizes(before usage) error {
 	}
 	return w.loadSizes()
 }
-
-// viewBytes returns the size of a view's builds.
-func (w *Writer) viewBytes(l *schema.View) (sum int64) {
-	for _, s := range []*schema.Build{l.Serving, l.Next} {
-		if s != nil {
-			sum += w.sizes.bytes[s.ID]
-		}
-	}
-	return sum
-}

@@ -398,22 +398,22 @@ func (w *Writer) transact(s engine.Sight, change func() error) error {
 func (w *Writer) publish() {
 	c := &schema.Catalog{Known: w.known, DefinedAt: w.definedAt, Path: w.path, Opened: w.opened, Views: slices.Clone(w.wanted)}
 	for _, b := range w.builds {
-		l, now := c.Find(b.Name), &schema.Build{Layout: b.Layout, Progress: b.Progress, Changes: b.changes, Stuck: w.isPaused(b) || b.cold.status() != ""}
-		if l != nil {
-			l.Trouble = cmp.Or(l.Trouble, w.paused[b.ID], b.cold.status())
+		l := c.Find(b.Name)
+		if l == nil {
+			continue
 		}
-		if l != nil && b.Serving {
+		now := &schema.Build{Layout: b.Layout, Progress: b.Progress, Changes: b.changes, Stuck: w.isPaused(b) || b.cold.status() != ""}
+		l.Bytes += w.sizes.bytes[b.ID]
+		l.Trouble = cmp.Or(l.Trouble, w.paused[b.ID], b.cold.status())
+		if b.Serving {
 			l.Serving, l.Paused, l.Refolding = now, w.isPaused(b), w.isRefolding(b)
-			if l.Paused {
-				l.Trouble = w.paused[b.ID]
-			}
-		} else if l != nil {
+			l.Trouble = cmp.Or(w.paused[b.ID], l.Trouble)
+		} else {
 			l.Next = now
 		}
 	}
 	for i := range c.Views {
-		l := &c.Views[i]
-		l.Trouble, l.Bytes = cmp.Or(l.Trouble, w.trouble), w.viewBytes(l)
+		c.Views[i].Trouble = cmp.Or(c.Views[i].Trouble, w.trouble)
 	}
 	w.catalogs.Publish(c)
 }
