@@ -83,13 +83,11 @@ func (b *build) nextBatch(ctx context.Context, s engine.Sight) (batch engine.Bat
 		b.startFetch(s.Now())
 	}
 	f := b.cold.fetch
-	patience := time.NewTimer(cores.TimeSlice)
-	defer patience.Stop()
 	select {
 	case <-f.done:
 		b.cold.fetch = nil
 		return f.batch, true, f.err
-	case <-patience.C:
+	case <-time.After(cores.TimeSlice):
 		go func(wake func()) { <-f.done; wake() }(b.cold.wake)
 		return batch, false, nil
 	}

@@ -76,16 +76,16 @@ func (b *build) judge(ctx context.Context, s engine.Sight, entries []definition.
 			revisions[stream] = append(revisions[stream], e.Revision)
 		}
 	}
-	return b.examine(ctx, s, streams, since, func(stream string, held cut, now engine.Visible) bool {
+	return b.examine(ctx, s, streams, since, func(stream string, held cut, now engine.Visible) (bool, error) {
 		hidden := func(r firn.Revision) bool { return r >= held.first && r < now.First }
-		return changed[stream] || slices.ContainsFunc(revisions[stream], hidden)
+		return changed[stream] || slices.ContainsFunc(revisions[stream], hidden), nil
 	})
 }
 
 // examine compares the cuts of streams with what is visible. It moves those that cannot wait,
 // notes when to look at each stream again, and returns the cuts. since is the time of the oldest
 // event that is new to the build.
-func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, since time.Time, urgent func(string, cut, engine.Visible) bool) (map[string]cut, error) {
+func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, since time.Time, urgent func(string, cut, engine.Visible) (bool, error)) (map[string]cut, error) {
 	visible, err := s.Visible(streams)
 	if err != nil {
 		return nil, err
@@ -97,7 +97,10 @@ func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, s
 			return nil, err
 		}
 		next := held
-		isUrgent := urgent(stream, held, visible[i])
+		isUrgent, err := urgent(stream, held, visible[i])
+		if err != nil {
+			return nil, err
+		}
 		if isUrgent {
 			next = cut{first: visible[i].First}
 		}

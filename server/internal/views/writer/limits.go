@@ -73,7 +73,7 @@ func (b *build) applyLimits(ctx context.Context, s engine.Sight) (err error) {
 		streams, err = b.queueByPosition(s, streams)
 	}
 	if err == nil {
-		_, err = b.examine(ctx, s, streams, s.Now(), func(string, cut, engine.Visible) bool { return true })
+		_, err = b.examine(ctx, s, streams, s.Now(), func(string, cut, engine.Visible) (bool, error) { return true, nil })
 	}
 	if err != nil {
 		return err

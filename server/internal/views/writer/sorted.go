@@ -229,15 +229,7 @@ func (b *build) cutsInPass(ctx context.Context, s engine.Sight, streams []string
 	if !s.MayHide() {
 		return nil, nil
 	}
-	var lookupErr error
-	cuts, err := b.examine(ctx, s, streams, time.Unix(0, 0), func(stream string, held cut, now engine.Visible) (free bool) {
-		if lookupErr == nil {
-			free, lookupErr = b.hidesNothingFolded(stream, held.first, now.First)
-		}
-		return free
+	return b.examine(ctx, s, streams, time.Unix(0, 0), func(stream string, held cut, now engine.Visible) (bool, error) {
+		return b.hidesNothingFolded(stream, held.first, now.First)
 	})
-	if err != nil {
-		return nil, err
-	}
-	return cuts, lookupErr
 }

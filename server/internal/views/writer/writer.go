@@ -164,8 +164,6 @@ func pauseAfter(round time.Duration) time.Duration {
 // its appends wake nobody.
 func (w *Writer) wait(ctx context.Context, s engine.Sight, pause, collect time.Duration) {
 	woken := func(after time.Duration, moved <-chan struct{}) bool {
-		timer := time.NewTimer(after)
-		defer timer.Stop()
 		select {
 		case job := <-w.jobs:
 			job()
@@ -173,7 +171,7 @@ func (w *Writer) wait(ctx context.Context, s engine.Sight, pause, collect time.D
 			w.doJob()
 		case <-ctx.Done():
 		case <-moved:
-		case <-timer.C:
+		case <-time.After(after):
 			return false
 		}
 		return true
