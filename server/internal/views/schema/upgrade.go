@@ -4,7 +4,7 @@ import "github.com/ncruces/go-sqlite3"
 
 // Building all views again can take hours, and a rolling upgrade would leave no node that answers.
 // So a build whose id has changed with the release is kept, if its tables still fit. It is marked as
-// outdated, goes on serving, and is replaced like any old version of a view.
+// outdated, continues to serve, and is replaced like any old version of a view.
 //
 // An old build is one from before format 5, which this release cannot read. Release 0.6 has kept such
 // builds in files of format 5, under another id or with fewer tables than their definitions give. To tell
