@@ -72,3 +72,18 @@ func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 	}
 	n.wantNoReader()
 }
+
+// A connection remembers the types of a statement's columns, also if the view had no rows yet.
+func TestStatementThatWasAskedBeforeTheBuildHasItsTypes(t *testing.T) {
+	t.Parallel()
+	n := startSales(t)
+	n.free.Store(roomToServe)
+	must(n.store.Define(t.Context(), firn.ViewDefinition, "later", []byte(strings.Replace(salesView, "sales", "later", 1)), firn.Any))
+	n.wantUnbuilt("later")
+	const sql = `SELECT paid, items, (SELECT paid FROM later WHERE pieces = 1) FROM later WHERE pieces = 1`
+	n.refuses(sql, firn.ErrUnavailable, "has no rows on this node")
+	n.refuses(`SELECT count(*) FROM later_history`, firn.ErrUnavailable, "has no rows on this node")
+	n.free.Store(1 << 40)
+	n.awaitBuilds()
+	n.want(sql, `[[true,[1],true]]`)
+}

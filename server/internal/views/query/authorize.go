@@ -23,7 +23,7 @@ func (r *reader) authorize(action sqlite3.AuthorizerActionCode, table, column, _
 	case sqlite3.AUTH_READ:
 		refusal = r.run.authorizeRead(strings.ToLower(table), column, within)
 	case sqlite3.AUTH_FUNCTION:
-		refusal = r.run.authorizeFunction(strings.ToLower(column), strings.ToLower(within))
+		refusal = r.run.authorizeFunction(strings.ToLower(column))
 	default:
 		refusal = errOnlySelect()
 	}
@@ -70,13 +70,7 @@ func errMayNotRead(view string) error {
 	return firn.Errorf(firn.ErrForbidden, "you may not query the view %s: that needs permission to read all streams that it follows, or with row_security those of one row or tenant; ask an admin for that permission, or for a view with row_security", view)
 }
 
-func (r *run) authorizeFunction(name, within string) error {
-	for _, t := range r.tables {
-		if name == schema.UnbuiltFunction && t.Name == strings.TrimSuffix(within, definition.HistorySuffix) {
-			t.used = true
-			return nil
-		}
-	}
+func (r *run) authorizeFunction(name string) error {
 	r.clock = r.clock || sqlfunc.ReadsClock(name)
 	if name == "match" {
 		return firn.Errorf(firn.ErrInvalid, "the function match is not allowed in queries; to search, write matches(text, words)")

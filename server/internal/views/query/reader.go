@@ -86,10 +86,7 @@ func (r *reader) registerFunctions() error {
 		}
 		return &r.run.functions
 	}
-	if err := sqlfunc.Register(r.Conn, current); err != nil {
-		return err
-	}
-	return r.CreateFunction(schema.UnbuiltFunction, 0, sqlite3.DETERMINISTIC|sqlite3.INNOCUOUS, func(sqlite3.Context, ...sqlite3.Value) {})
+	return sqlfunc.Register(r.Conn, current)
 }
 
 // close works in any state of SQLite, also in the middle of a statement.

@@ -95,9 +95,6 @@ func (l *Layout) SourceAt(position firn.Position) SourceID {
 	return SourceID(position) << past.OrdinalBits
 }
 
-// UnbuiltFunction tells the authorizer that a statement uses a view without tables.
-const UnbuiltFunction = TablePrefix + "unbuilt"
-
 // CreateTables creates the tables and indexes of a build.
 func (l *Layout) CreateTables(db *DB) error {
 	sql := fmt.Sprintf(createTables, l.DeclaredColumns())
@@ -150,7 +147,7 @@ type TableAccess uint8
 const (
 	InPlace  TableAccess = iota
 	Copied               // through a copy that SQLite can index; see query/planhints.go
-	NoTables             // they may not exist; the SELECT has no rows, and serves to check a statement
+	NoTables             // they may not exist; the SELECT is never run, and serves to check a statement
 )
 
 // RowSource is where a SELECT gets the current rows of a build.
@@ -176,9 +173,8 @@ func (l *Layout) Selects(at firn.Position, access TableAccess, source RowSource)
 	if source != AllRows {
 		rows = virtual("main." + l.TablesPrefix + "permitted")
 	}
-	if access == NoTables {
-		rows = "(SELECT 0 AS key, 0 AS since, 0 AS until, 0 AS partial, " + l.EachColumn(func(stored string, _ definition.Column) string { return "0 AS " + stored }) + " WHERE " + UnbuiltFunction + "())"
-		past = rows
+	if access == NoTables { // a virtual table needs none until it is read, and this one has all columns
+		rows = past
 	}
 	begun, until := "", "until"
 	if at != Present {
