@@ -9,6 +9,9 @@ import (
 
 // gapsAt returns what the caller's part of a view lacks at a position.
 func (t *table) gapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {
+	if t.gaps != nil && t.gapsPosition == at {
+		return *t.gaps, nil
+	}
 	all, err := t.allGapsAt(db, at)
 	if err == nil && t.permitted != nil {
 		all, err = t.permittedGaps(db, at, all)

@@ -23,11 +23,13 @@ func (r *run) findIncomplete(db *schema.DB) error {
 		if r.AllowIncomplete || !t.Serving || t.Failed+t.Keyless == 0 {
 			continue
 		}
-		gaps, err := t.gapsAt(db, min(r.at, t.Position))
+		at := min(r.at, t.Position)
+		gaps, err := t.gapsAt(db, at)
 		if err != nil {
 			return err
 		}
 		t.incomplete = gaps.Failed+gaps.Keyless > 0
+		t.gaps, t.gapsPosition = &gaps, at
 	}
 	return nil
 }

@@ -97,6 +97,9 @@ type table struct {
 	incomplete bool // for this caller, who does not allow that; see incomplete.go
 	suspects   suspects
 
+	gaps         *firn.ViewGaps // as findIncomplete has counted them; nil: it had no need
+	gapsPosition firn.Position
+
 	horizonKnown bool // see horizonOf
 	virtualScans int
 
