@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/spelling"
@@ -11,7 +12,7 @@ import (
 )
 
 // Absence says why events lack a field. It cannot speak for those that are older than their schema, or
-// that were appended in a version without one.
+// that were appended in a version without one, so callers look at some events too.
 type Absence struct {
 	Why     string
 	Meant   []string // the path to use instead; nil: none is known
@@ -52,7 +53,8 @@ func (s *Schemas) Absence(categories []string, typ string, path []string) (found
 	return found
 }
 
-// removal follows a path through steps. It returns nil if a value may be there in the end.
+// removal follows a path through steps. It returns nil if a value may be there in the end, unless a jq
+// expression has put it there without naming it.
 func removal(steps []upcaster.Step, path []string) (found *Absence) {
 	now := path
 	for _, step := range steps {
@@ -66,7 +68,8 @@ func removal(steps []upcaster.Step, path []string) (found *Absence) {
 			}
 			found = &Absence{fmt.Sprintf("the upcaster's step for %s from version %d %s it", step.Type, step.From, verb), now, now != nil}
 		}
-		if step.Program != nil || anyOverlaps(step.Writes, path) {
+		mayBeSet := step.Program != nil && strings.Contains(step.Program.String(), path[len(path)-1])
+		if mayBeSet || anyOverlaps(step.Writes, path) {
 			found, now = nil, path
 		}
 	}

@@ -56,7 +56,7 @@ type FeedPage struct {
 
 	// Why the feed has stopped, and what to do. Until the repair, pages only remove erased values, and `pending` is 1 if more follow
 	Stopped string `json:"stopped,omitzero" wire:"since=2"`
-	// The page is part of a listing that has started with `erased`. That ends with the page whose `pending` is 0
+	// The page is part of a listing that has started while the feed is stopped. That ends with the page whose `pending` is 0
 	Erasing bool `json:"erasing,omitzero" wire:"since=2"`
 }
 

@@ -256,7 +256,7 @@ func (s *sink) prepareStopped(ctx context.Context, page *wire.FeedPage, next *cl
 func (s *sink) apply(ctx context.Context, page *wire.FeedPage, b *batch) (next claim, err error) {
 	next = s.stored
 	next.checkpoint = page.Checkpoint
-	if page.CaughtUp {
+	if page.CaughtUp || page.Start == wire.FeedOtherHistory && page.Stopped != "" {
 		next.position = page.Position
 	}
 	hasNewGaps := showsGaps(page) && s.gapsDiffer(page.Gaps())

@@ -63,14 +63,15 @@ func TestEventsThatCouldNotBeUpcast(t *testing.T) {
 func TestFieldsThatEventsCannotHave(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.append("card-1", `Spent {"sum":10,"pin":1,"at":{"town":"Bern"}}`, `Mapped {"a":1}`, `Reused {"name":"a"}`, `Closed {"legacy":1}`)
+	n.append("card-1", `Spent {"sum":10,"pin":1,"at":{"town":"Bern"}}`, `Mapped {"a":1}`, `Copied {"old":1,"more":{"old":2}}`, `Reused {"name":"a"}`, `Closed {"legacy":1}`)
 	n.append("card-2", `Closed {}`)
 	n.append("shop-1", `Spent {}`)
 	const old = `SELECT sum(data->>'sum') FROM events WHERE type = ?`
 	n.want(old, `[[10]]`, "Spent")
 	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "card", []byte(`{upcaster: card, category: card, steps: [
-		{type: Spent, from: 1, to: 2, rename: {/sum: /total, /at/town: /at/city}, drop: [/pin]}, {type: Spent, from: 2, to: 3, rename: {/total: /amount}},
-		{type: Mapped, from: 1, to: 2, rename: {/a: /b}, jq: .}, {type: Reused, from: 1, to: 2, rename: {/name: /title}}]}`), firn.Any))
+		{type: Spent, from: 1, to: 2, rename: {/sum: /total, /at/town: /at/city}, drop: [/pin]}, {type: Spent, from: 2, to: 3, rename: {/total: /amount}, jq: .amount += 0},
+		{type: Copied, from: 1, to: 2, rename: {/old: /new}, jq: '. + .more'},
+		{type: Mapped, from: 1, to: 2, rename: {/a: /b}, jq: if .b > 5 then .a = 1 end}, {type: Reused, from: 1, to: 2, rename: {/name: /title}}]}`), firn.Any))
 	for typ, others := range map[string]string{"Closed": "false", "Open": "true"} {
 		schema := `{"type":"` + typ + `","version":1,"schema":{"type":"object","properties":{"reason":{}},"additionalProperties":` + others + `}}`
 		must(n.store.Define(t.Context(), firn.SchemaDefinition, typ, []byte(schema), firn.Any))
@@ -96,6 +97,7 @@ func TestFieldsThatEventsCannotHave(t *testing.T) {
 		`SELECT data->>'sum' FROM events WHERE type = 'Spent' AND fault IS NOT NULL`:      "",
 		`SELECT metadata->>'sum', data->>'other' FROM events WHERE type = 'Spent'`:        "",
 		`SELECT data->>'a' FROM events WHERE type = 'Mapped'`:                             "",
+		`SELECT data->>'old' FROM events WHERE type = 'Copied'`:                           "",
 		`SELECT data->>'name' FROM events WHERE type = 'Reused'`:                          "",
 		`SELECT data->>'raeson' FROM events WHERE type = 'Open'`:                          "",
 		`SELECT data->>'legacy' FROM events WHERE type = 'Closed' AND stream = 'card-2'`:  "",

@@ -240,6 +240,23 @@ personal: [{type: Set, subject: person, replace: {/at: erased}}]`), firn.Any))
 	}
 }
 
+func TestStoppedFeedReplacesTheRowsOfAnotherHistory(t *testing.T) {
+	t.Parallel()
+	n, other := start(t), start(t)
+	n.define(notesView)
+	n.append("note-1", `Set {"text": "lost"}`)
+	n.append("note-2", `Set {"text": "lost"}`)
+	m := &mirror{node: n, name: "notes", stops: true}
+	m.catchUp()
+	other.define(notesView)
+	other.append("note-1", `Set {"text": "a"}`, `Set {"fee": "much"}`)
+	other.append("note-3", `Set {"text": "c"}`)
+	m.node = other
+	if m.read(-1); m.stopped == nil || m.text(6) != `[["note-1","a"],["note-3","c"]]` || fmt.Sprint(m.starts) != "[other-history]" {
+		t.Errorf("the copy has %s after %v, and %v", m.text(6), m.starts, m.stopped)
+	}
+}
+
 func TestStoppedFeedListsInPages(t *testing.T) {
 	t.Parallel()
 	n := start(t)

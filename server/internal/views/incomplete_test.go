@@ -119,6 +119,8 @@ func TestLookupFailsForAnEventThatPointsToItsKey(t *testing.T) {
 	n.define(`{view: lines, category: order, each: '$event.data[]', replace: $event.type == "Paid", key: '"\($event.stream)/\($item)"'` + sum)
 	n.define(`{view: items, category: order, each: '$event.data[]', key: '"\($event.stream)/\($item)"'` + sum)
 	n.define(`{view: upper, category: move, each: '{who: $event.data.to, n: -$event.data.n}', key: $item.who // "" | upper` + sum)
+	n.define(`{view: named, category: move, each: '{who: $event.data.to, n: -$event.data.n}', key: '"of \($item.who) in \($event.type)"'` + sum)
+	n.define(`{view: direct, category: move, each: -$event.data.n, key: '"of \($event.data.to)"'` + sum)
 	first := n.append("pay-1", `Paid {"to": "ann", "n": "1"}`, `Paid {"to": "ann", "n": "9,00"}`) - 1
 	n.append("pay-2", `Paid {"to": "bob", "n": "1"}`)
 	n.append("move-1", `Paid {"to": "ann", "n": 1}`, `Paid {"to": "ann", "n": "9"}`, `Paid {"to": "bob", "n": 1}`)
@@ -131,6 +133,8 @@ func TestLookupFailsForAnEventThatPointsToItsKey(t *testing.T) {
 		{"SELECT n FROM lines WHERE _key = 'order-1/1'", "!order-1/1"}, {"SELECT n FROM lines WHERE _key = 'order-11/1'", "[[1]]"},
 		{"SELECT n FROM items WHERE _key = 'order-1/2'", "!order-1/1"}, {"SELECT n FROM items WHERE _key = 'order-11/1'", "[[1]]"},
 		{"SELECT n FROM upper WHERE _key = 'ANN'", "!move-1/1"}, {"SELECT n FROM upper WHERE _key = 'BOB'", "[[1]]"},
+		{"SELECT n FROM named WHERE _key = 'of ann in Paid'", "!move-1/1"}, {"SELECT n FROM named WHERE _key = 'of bob in Paid'", "[[1]]"},
+		{"SELECT n FROM direct WHERE _key = 'of ann'", "!move-1/1"}, {"SELECT n FROM direct WHERE _key = 'of bob'", "[[1]]"},
 		{fmt.Sprint("SELECT n FROM places WHERE _key = ", uint64(first+1)), "!pay-1/1"},
 		{fmt.Sprintf("SELECT n FROM places WHERE _key IN (%d, 0)", first), "[[1]]"},
 	})

@@ -92,6 +92,32 @@ func TestWatchOutlastsAFailure(t *testing.T) {
 	}
 }
 
+func TestWatchContinuesWithTheVersionThatRepairs(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	view := func(field int) string {
+		return fmt.Sprintf("{view: notes, category: note, columns: {f%d: integer}}", field)
+	}
+	n.define(view(0))
+	next, stop := iter.Pull2(n.dial().WatchSQL(t.Context(), firn.SQLQuery{SQL: "SELECT count(*) FROM notes"}))
+	defer stop()
+	want := func(rows, warnings int) {
+		t.Helper()
+		if got, err, _ := next(); rowsText(got.Rows) != fmt.Sprintf("[[%d]]", rows) || len(got.Warnings) != warnings {
+			t.Fatalf("got %+v, %v; want %d rows and %d warnings", got, err, rows, warnings)
+		}
+	}
+	want(0, 0)
+	for i := range 5 { // the switch may come between the run that fails and the one as of the last answer
+		n.append(fmt.Sprint("note-", i), fmt.Sprintf(`Set {"f%d": "many"}`, i))
+		want(i, 1)
+		var repair sync.WaitGroup
+		repair.Go(func() { n.define(view(i + 1)) })
+		want(i+1, 0)
+		repair.Wait()
+	}
+}
+
 func TestWatchFollowsEventsAndTheClock(t *testing.T) {
 	t.Parallel()
 	n := start(t)

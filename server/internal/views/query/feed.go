@@ -114,12 +114,8 @@ func (p *pager) fill(history string) error {
 	if p.at.History = history; otherHistory {
 		p.at.Copy.Position, p.at.Copy.Erased, p.at.Listing = 0, 0, false
 	}
-	if p.onlyErasures {
-		p.stop("the feed has stopped, because its reader has asked only for erasures")
-		return nil
-	}
-	if gaps.Failed+gaps.Keyless > 0 && !p.allowIncomplete {
-		return p.stopAtFailure()
+	if p.onlyErasures || gaps.Failed+gaps.Keyless > 0 && !p.allowIncomplete {
+		return p.stop(otherHistory)
 	}
 
 	var last, epoch int64

@@ -27,7 +27,30 @@ import (
 // stoppedPageRows bounds the queries of a page.
 const stoppedPageRows = 256
 
-func (p *pager) stopAtFailure() error {
+// stop makes the page say why the feed has stopped. Rows of another history are replaced at once, since
+// no erasure would ever name those that this one lacks.
+func (p *pager) stop(otherHistory bool) (err error) {
+	t := p.table
+	if p.page.Stopped = "the feed has stopped, because its reader has asked only for erasures"; !p.onlyErasures {
+		p.page.Stopped, err = p.explainFailure()
+	}
+	p.at.Listing = p.at.Listing && p.at.Stopped
+	switch hasRows := p.at.Copy.Columns != ""; {
+	case hasRows && otherHistory:
+		p.beginListing(wire.FeedOtherHistory)
+	case p.at.Listing && p.at.Build != t.ID:
+		p.beginListing(wire.FeedOtherVersion)
+	case !hasRows && !p.at.Stopped: // none that the feed knows of
+		p.at.Copy.Erased = t.Position
+	}
+	p.at.Stopped, p.at.Build, p.limit = true, t.ID, min(p.limit, stoppedPageRows)
+	if p.page.Position, p.page.Total = p.at.Copy.Position, uint64(t.Rows); t.permitted != nil {
+		p.page.Total = uint64(p.at.Rows)
+	}
+	return err
+}
+
+func (p *pager) explainFailure() (string, error) {
 	t := p.table
 	cause := "the event " + p.page.FirstKeyless + ` has no key; give it one, end the key with "// empty" to skip it`
 	failures, err := t.failures(p.db, 0, 1)
@@ -35,23 +58,11 @@ func (p *pager) stopAtFailure() error {
 		f := failures[0]
 		cause = fmt.Sprintf("the event %s/%d @%d %s has failed; see firn view failures %s, then correct the view or an upcaster", f.Stream, f.Revision, f.Position, f.Type, t.Name)
 	}
-	p.stop(fmt.Sprintf("the feed of the view %s has stopped, because %s, or delete the stream", t.Name, cause))
-	return err
+	return fmt.Sprintf("the feed of the view %s has stopped, because %s, or delete the stream", t.Name, cause), err
 }
 
-func (p *pager) stop(why string) {
-	t := p.table
-	p.page.Stopped = why
-	if !p.at.Stopped || p.at.Build != t.ID {
-		p.at.Listing = false
-	}
-	if p.at.Copy.Columns == "" && !p.at.Stopped { // it has no rows that the feed knows of
-		p.at.Copy.Erased = t.Position
-	}
-	p.at.Stopped, p.at.Build, p.limit = true, t.ID, min(p.limit, stoppedPageRows)
-	if p.page.Position, p.page.Total = p.at.Copy.Position, uint64(t.Rows); t.permitted != nil {
-		p.page.Total = uint64(p.at.Rows)
-	}
+func (p *pager) beginListing(why wire.FeedStart) {
+	p.page.Start, p.at.Listing, p.at.From, p.at.ListedAt = why, true, nil, p.table.Position
 }
 
 // columnsID is the same for the builds whose rows fit into one copy.
@@ -81,7 +92,7 @@ func (p *pager) addErased(ctx context.Context, x *Executor, who Caller) error {
 		case !isOwn || added[stream]:
 			continue
 		case has.Columns != "" && (has.HasKey || t.HasKey()):
-			p.page.Start, p.at.Listing, p.at.From, p.at.ListedAt = wire.FeedErased, true, nil, t.Position
+			p.beginListing(wire.FeedErased)
 			return p.listErased(ctx, x, who)
 		case p.isFull():
 			has.Erased, p.page.Pending = e.Position-1, 1

@@ -103,14 +103,35 @@ func (p *Readers) holdLongSlot(turn fair.Place, stop context.CancelCauseFunc) (r
 	}
 }
 
-// stopLongQueries takes all long slots. Their queries start again after resume.
-func (p *Readers) stopLongQueries() (resume func()) {
+// PauseLongQueries stops the long queries until ResumeLongQueries or the end of Exclusively. If there are
+// none, it does nothing and reports false.
+func (p *Readers) PauseLongQueries() bool {
+	if p.longSlots.TryAcquire(longSlotsMax) {
+		p.longSlots.Release(longSlotsMax)
+		return false
+	}
+	p.stopLongQueries()
+	return true
+}
+
+func (p *Readers) stopLongQueries() {
+	if p.longStopped {
+		return
+	}
 	p.stopLongRuns()
-	_ = p.longSlots.Acquire(context.Background(), longQueriesMax+reservedSlots)
+	_ = p.longSlots.Acquire(context.Background(), longSlotsMax)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.longRuns, p.stopLongRuns = context.WithCancel(context.Background())
-	return func() { p.longSlots.Release(longQueriesMax + reservedSlots) }
+	p.longStopped = true
+}
+
+// ResumeLongQueries lets those that were stopped start again.
+func (p *Readers) ResumeLongQueries() {
+	if p.longStopped {
+		p.longStopped = false
+		p.longSlots.Release(longSlotsMax)
+	}
 }
 
 // adviseOnLimit adds to the error of a query that has reached its time limit how to get a longer one.

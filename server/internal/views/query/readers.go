@@ -21,6 +21,7 @@ const (
 	longQueriesMax = 4            // run beside them, with reserved slots of their own; see [longQuery]
 
 	coldWatchRunsMax = coldQueriesMax / 2 // of those; watches try again without end, and would take all
+	longSlotsMax     = longQueriesMax + reservedSlots
 )
 
 // Readers is the pool of connections for queries. Its exported methods are for the writer.
@@ -31,7 +32,8 @@ type Readers struct {
 
 	longTurns    *fair.Semaphore // like turns
 	longSlots    *semaphore.Weighted
-	stopLongRuns context.CancelFunc // only for the holder of all watch slots
+	stopLongRuns context.CancelFunc // only for the writer
+	longStopped  bool               // likewise
 
 	mu       sync.Mutex
 	longRuns context.Context // ends when the writer needs the long slots
@@ -47,7 +49,7 @@ func NewReaders() *Readers {
 		turns: fair.NewSemaphore(RunningMax, reservedSlots),
 		slots: semaphore.NewWeighted(RunningMax + reservedSlots), watchSlots: semaphore.NewWeighted(watchRunsMax),
 		coldSlots: semaphore.NewWeighted(coldQueriesMax), coldWatches: semaphore.NewWeighted(coldWatchRunsMax),
-		longTurns: fair.NewSemaphore(longQueriesMax, reservedSlots), longSlots: semaphore.NewWeighted(longQueriesMax + reservedSlots),
+		longTurns: fair.NewSemaphore(longQueriesMax, reservedSlots), longSlots: semaphore.NewWeighted(longSlotsMax),
 		longRuns: longRuns, stopLongRuns: stopLongRuns,
 	}
 }
@@ -119,8 +121,8 @@ func (p *Readers) Exclusively(use func()) {
 	defer p.slots.Release(RunningMax + reservedSlots)
 	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
 	defer p.coldSlots.Release(coldQueriesMax)
-	resume := p.stopLongQueries()
-	defer resume()
+	p.stopLongQueries()
+	defer p.ResumeLongQueries()
 	for r, _ := p.pop(); r != nil; r, _ = p.pop() {
 		r.close()
 	}

@@ -3,6 +3,7 @@
 package query
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -43,5 +44,34 @@ func TestWatchesLeaveTheArchiveToPlainQueries(t *testing.T) {
 			t.Fatalf("%d plain queries and then %d watches read the archive, want 4 and 0", plain, watches)
 		}
 		endAll()
+	}
+}
+
+func TestLongQueriesGiveWayWithoutHoldingUpOthers(t *testing.T) {
+	p := NewReaders()
+	startLong := func(ctx context.Context) error {
+		ctx, stop := context.WithCancelCause(ctx)
+		_, release, err := p.awaitLongSlot(ctx, stop)
+		if err == nil {
+			context.AfterFunc(ctx, release)
+		}
+		return err
+	}
+	if p.PauseLongQueries() {
+		t.Fatal("long queries were paused, although none was running")
+	}
+	for _, resume := range []func(){p.ResumeLongQueries, func() { p.Exclusively(func() {}) }} {
+		if err := startLong(t.Context()); err != nil || !p.PauseLongQueries() || !p.PauseLongQueries() {
+			t.Fatalf("a long query was not paused: %v", err)
+		}
+		_, release, err := p.admit(t.Context(), p.slots)
+		if err != nil || p.longSlots.TryAcquire(1) {
+			t.Fatalf("during the pause, a long slot is free, or an ordinary query gets %v", err)
+		}
+		release()
+		resume()
+	}
+	if !p.longSlots.TryAcquire(longSlotsMax) {
+		t.Error("a long slot is lost")
 	}
 }

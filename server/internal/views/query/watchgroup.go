@@ -200,8 +200,13 @@ func (g *watchGroup) runStopped(ctx context.Context, q firn.SQLQuery, failure er
 	g.fail(failure, func(r request) bool { return r.has == digest{} }) // a first answer must be current
 	q.At = firn.PositionPoint(g.stopsAt)
 	err := g.executor.queryInTurn(ctx, &q, g.who, g.took, func(result *firn.SQLResult, r *run, _ time.Duration) error {
+		isIncomplete := func(t *table) bool { return t.used && t.Failed+t.Keyless > 0 }
+		if isRepaired := !r.events && !slices.ContainsFunc(r.tables, isIncomplete); isRepaired {
+			g.basis = nil
+			return nil
+		}
 		g.basis = newBasis(r)
-		g.basis.at, g.basis.catalog = r.sight, failedIn // a repair may have come since
+		g.basis.at, g.basis.catalog = r.sight, failedIn // a repair of the caller's part may have come since
 		why := fmt.Sprintf("the watch has stopped at position %d until this is repaired: %v", r.at, failure)
 		result.Warnings = append(result.Warnings, firn.SQLWarning{Kind: firn.WarnIncomplete, Message: why})
 		return g.publish(result)

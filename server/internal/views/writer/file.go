@@ -261,16 +261,21 @@ func (w *Writer) startOver(reason error) error {
 }
 
 // limitWAL empties SQLite's log once it is large. SQLite does that by itself, except while long
-// queries overlap without a pause.
+// queries overlap without a pause. Waiting for all queries holds up new ones, so a caller that has asked
+// for more time gives way first.
 func (w *Writer) limitWAL() error {
 	if time.Since(w.walLooked) < idlePause {
 		return nil
 	}
 	w.walLooked = time.Now()
-	if info, _ := os.Stat(w.path + "-wal"); info != nil && info.Size() > walBytesMax {
-		return w.truncateWALAlone()
+	switch info, _ := os.Stat(w.path + "-wal"); {
+	case info == nil || info.Size() <= walBytesMax:
+		w.readers.ResumeLongQueries()
+		return nil
+	case info.Size() <= 2*walBytesMax && w.readers.PauseLongQueries():
+		return w.truncateWAL()
 	}
-	return nil
+	return w.truncateWALAlone()
 }
 
 // truncateWALAlone waits for the running queries, and empties the log.

@@ -54,6 +54,8 @@ type Readers interface {
 	EndWriting()
 	// Exclusively calls use while no other connection is open.
 	Exclusively(use func())
+	PauseLongQueries() bool
+	ResumeLongQueries()
 }
 
 // Writer keeps the rows of all views up to date. One goroutine calls Step and at last Close, and only
