@@ -99,7 +99,9 @@ func TestWatchContinuesWithTheVersionThatRepairs(t *testing.T) {
 		return fmt.Sprintf("{view: notes, category: note, columns: {f%d: integer}}", field)
 	}
 	n.define(view(0))
-	next, stop := iter.Pull2(n.dial().WatchSQL(t.Context(), firn.SQLQuery{SQL: "SELECT count(*) FROM notes"}))
+	n.append("note-x", `Set {}`)
+	const slow = "SELECT count(*) FROM (SELECT sum(value) FROM generate_series(1, 200000)) CROSS JOIN notes"
+	next, stop := iter.Pull2(n.dial().WatchSQL(t.Context(), firn.SQLQuery{SQL: slow}))
 	defer stop()
 	want := func(rows, warnings int) {
 		t.Helper()
@@ -107,13 +109,18 @@ func TestWatchContinuesWithTheVersionThatRepairs(t *testing.T) {
 			t.Fatalf("got %+v, %v; want %d rows and %d warnings", got, err, rows, warnings)
 		}
 	}
-	want(0, 0)
-	for i := range 5 { // the switch may come between the run that fails and the one as of the last answer
+	want(1, 0)
+	for i := range 2 { // the switch may come between the run that fails and the one as of the last answer
 		n.append(fmt.Sprint("note-", i), fmt.Sprintf(`Set {"f%d": "many"}`, i))
-		want(i, 1)
+		want(i+1, 1)
 		var repair sync.WaitGroup
-		repair.Go(func() { n.define(view(i + 1)) })
-		want(i+1, 0)
+		repair.Go(func() {
+			time.Sleep(300 * time.Millisecond) // until the watch is idle
+			n.append("note-x", fmt.Sprintf(`Set {"f%d": "many"}`, i))
+			time.Sleep(30 * time.Millisecond) // until it runs
+			n.define(view(i + 1))
+		})
+		want(i+2, 0)
 		repair.Wait()
 	}
 }

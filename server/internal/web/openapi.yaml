@@ -2180,7 +2180,7 @@ components:
         outdated: {type: boolean, description: 'The rows were built by an earlier release, and the node is rebuilding them'}
         first_truncated: {type: string, description: 'In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events'}
         stopped: {type: string, description: 'Why the feed has stopped, and what to do. Until the repair, pages only remove erased values, and `pending` is 1 if more follow'}
-        erasing: {type: boolean, description: The page is part of a listing that has started with `erased`. That ends with the page whose `pending` is 0}
+        erasing: {type: boolean, description: The page is part of a listing that has started while the feed is stopped. That ends with the page whose `pending` is 0}
     FoldCheck:
       type: object
       required: [streams, events, failed, failures]
