@@ -48,7 +48,7 @@ var (
 		"SELECT count(*) FROM events e# WHERE $ AND (SELECT main.e.revision > 2 FROM (SELECT 1 AS revision) e)",
 		"WITH odd AS (SELECT position % 2) SELECT count(*) FROM events# WHERE $ AND 1 IN odd",
 		"SELECT (SELECT count(type)), count(*) FROM events# WHERE $",
-		"SELECT (SELECT count(value) FROM events# WHERE $) AS n FROM generate_series(1, 3)",
+		"SELECT (SELECT count(value) FROM events# WHERE $ LIMIT 1) AS n FROM generate_series(1, 3)",
 		"SELECT count(*) OVER () FROM events# WHERE $ LIMIT 1",
 		"SELECT count(*) FROM events# WHERE $ GROUP BY stream",
 		"SELECT count(*) FROM (SELECT type FROM events# WHERE $ LIMIT 7)",

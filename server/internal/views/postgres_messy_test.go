@@ -53,6 +53,8 @@ var messyGrammar = map[string][]string{
 		"SELECT <value> FROM <table> WHERE clean ORDER BY id",
 		"SELECT CASE WHEN clean THEN <value> END FROM <table> ORDER BY id",
 		"SELECT <total> FROM <table> WHERE clean",
+		"SELECT top * 2 FROM (SELECT n, max(<loose>) AS top FROM <table> WHERE clean GROUP BY n) x ORDER BY n",
+		"SELECT min(<loose>) OVER (ORDER BY id) + 0 FROM <table> WHERE clean ORDER BY id",
 		"SELECT id FROM <table> WHERE CASE WHEN clean THEN <test> END ORDER BY id",
 		"SELECT id FROM <table> WHERE clean AND <test> ORDER BY id",
 		"SELECT id FROM <table> WHERE «<test> AND clean¦CASE WHEN clean THEN <test> END» ORDER BY id",
@@ -71,7 +73,11 @@ var messyGrammar = map[string][]string{
 	"few":         {"0", "0", "1", "2"},
 	"column":      {"n", "d", "s", "due"},
 	"value":       {"<number>", "<integer>", "<time>", "<truth>"},
-	"total":       {"sum(<number>)", "round(avg(<number><finely>), 4)", "min(<number>)", "max(<time>)", "round(sum(n)<finely> / count(*), 4)", "sum(<loose>)", "sum(n)"},
+	"total": {
+		"sum(<number>)", "round(avg(<number><finely>), 4)", "min(<number>)", "max(<time>)", "round(sum(n)<finely> / count(*), 4)", "sum(<loose>)", "sum(n)",
+		"max(<loose>) - min(<loose>)", "max(s«¦::numeric») + 0", "min(<loose>) <order> 5", "sum(DISTINCT <loose>)", "count(<nullif>)", "count(nullif(j->>'ok', 'false'))",
+	},
+	"nullif": {"nullif(j->>'n', '0')", "nullif(j->>'n', '7')", "nullif(j->>'s', '7')", "nullif(j->>'n', s)", "nullif(j->>'n', j->>'id')"},
 	"test": {
 		"<number> <compare> <number2>", "<loose> <order> 5", "<loose> BETWEEN 0 AND 20", "<time> <compare> <time2>",
 		"<looseTime> <order> due", "<truth>", "NOT <truth>", "«t¦t::timestamptz» <compare> due", "NOT (j->>'ok')«¦::boolean»", "<integer> IN (7, 0, <integer2>)",
@@ -80,7 +86,7 @@ var messyGrammar = map[string][]string{
 	"compare": {"=", "<>", "<", ">="},
 	"order":   {"<", ">="},
 	"loose":   {"(j->>'a')«¦::numeric»", "(j->>'s')«¦::numeric»", "(j->>'missing')«¦::numeric»"},
-	"operand": {"d", "<loose>", "s«¦::numeric»", "CAST(j->>'a' AS decimal)", "CAST(s AS decimal)", "CAST(n AS decimal)"},
+	"operand": {"d", "<loose>", "s«¦::numeric»", "CAST(j->>'a' AS decimal)", "CAST(s AS decimal)", "CAST(n AS decimal)", "CAST(<nullif> AS decimal)"},
 	"number": {
 		"(<operand> + 0)", "(<number> + <operand>)", "(<operand> - <number>)", "(<operand> * <operand2>)", "(-<operand>)", "abs(<operand>)",
 		"round(<operand><finely> / <operand2>, 4)", "round(<operand><finely> / nullif(<number>, 0), 4)", "(<operand> % <operand2>)", "mod(<operand>, <operand2>)",

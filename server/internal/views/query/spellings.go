@@ -26,12 +26,20 @@ var postgresSpellings = []struct{ pattern, instead string }{
 	{`\bdistinct on\b`, `row_number() OVER (PARTITION BY … ORDER BY …) in a subquery, and keep the rows where it is 1`},
 	{`[=<>] ?(any|all|some) ?\(|^any\(|\barray ?[\[(]`, `x IN (1, 2), x IN (SELECT …), or x IN (?) with a list as the argument; for < and >, use min or max`},
 	{`@>|<@`, `data->>'field' = value, or EXISTS (SELECT 1 FROM json_each(list) WHERE value = x)`},
+	{`\? ?''|\?[|&] `, `data->'field' IS NOT NULL for a field, or EXISTS (SELECT 1 FROM json_each(list) WHERE value = x) for an item`},
+	{`\^`, `pow(x, y)`},
 	{`#>>?|\bjsonb?_extract_path(_text)? ?\(`, `data->>'$.a.b', or -> for JSON`},
 	{`\bsimilar to\b|!?~\*? ?['?:$]|\bregexp\w*`, `LIKE, GLOB or matches(text, words); there are no regular expressions`},
 	{`\b(array_agg|jsonb?_agg|jsonb?_object_agg) ?\(`, `json_group_array(x), json_group_object(key, x) or string_agg(x, ',')`},
 	{`\b(unnest|jsonb?_(array_elements|each|object_keys)(_text)?) ?\(`, `json_each(x) in FROM, which has the columns key and value`},
 	{`\b(jsonb?_\w+|to_jsonb?|row_to_json) ?\(`, `json_object, json_array, json_array_length, json_type, json_set or json_quote`},
 	{`\b(bool_or|bool_and|every) ?\(`, `max(condition) for any row, or min(condition) for all`},
+	{`\bstring_agg ?\( ?distinct\b`, `group_concat(DISTINCT x) for commas, or string_agg(x, '; ') over a subquery with SELECT DISTINCT`},
+	{`\b(stddev(_pop|_samp)?|variance|var_pop|var_samp) ?\(`, `(sum(x * x) - sum(x) * avg(x)) / nullif(count(x) - 1, 0) for the variance of a sample (without - 1 for a population), and its sqrt for the deviation`},
+	{`\bpercentile_(cont|disc) ?\(`, `SELECT avg(x) FROM (SELECT x, row_number() OVER (ORDER BY x) AS i, count(*) OVER () AS n FROM t WHERE x IS NOT NULL) WHERE 2 * i BETWEEN n AND n + 2 for the median, or the least x whose cume_dist() OVER (ORDER BY x) is at least 0.9 for a discrete percentile`},
+	{`\b[lr]pad ?\(`, `printf('%05d', n) for zeros, or printf('%!10s', text) and printf('%!-10s', text) for spaces`},
+	{`\bchar(acter)?_length ?\(`, `length(text)`},
+	{`\bstarts_with ?\(`, `instr(text, prefix) = 1`},
 	{`\b(left|right) ?\(`, `substr(text, 1, n) for the start, or substr(text, -n) for the end`},
 	{`\b(position|strpos) ?\(`, `instr(text, part)`},
 	{`\bsplit_part ?\(`, `substr with instr, as in substr(text, instr(text, '-') + 1)`},
@@ -62,7 +70,7 @@ func spellingAdvice(sql string) (advice string) {
 		pattern := regexp.MustCompile(s.pattern)
 		if found := pattern.FindString(text); found != "" {
 			found, _, _ = strings.Cut(found, "(")
-			advice += fmt.Sprintf("; instead of PostgreSQL's %.40s, write %s", strings.Trim(found, " ([?'$"), s.instead)
+			advice += fmt.Sprintf("; instead of PostgreSQL's %.40s, write %s", found[:1]+strings.TrimRight(found[1:], " ([?'$"), s.instead)
 			text = pattern.ReplaceAllString(text, " ") // so that a more general pattern does not match it too
 		}
 	}

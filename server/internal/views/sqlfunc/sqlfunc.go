@@ -174,6 +174,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(LikeDate, 1, shortenTime("T00:00:00.000000")),
 		create(Compare, 3, compareUntyped),
 		create(Differ, 2, compareUntyped),
+		createWith(keepsJSON, NullIf, 2, nullIf),
 		create(Between, 4, between),
 		create(BooleanText, 1, booleanText),
 		create(LikeTime, 1, likeTime),

@@ -21,6 +21,9 @@ const (
 	// Differ(a, b) is Compare for equality, so it does not fail on values that have no order.
 	Differ = "_firn_differ"
 
+	// NullIf(a, b) is nullif with the equality of Differ.
+	NullIf = "_firn_nullif"
+
 	// Between(x, low, high, place) is BETWEEN in the order of Compare.
 	Between = "_firn_between"
 
@@ -46,6 +49,12 @@ func refuse(s *Statement, _ sqlite3.Context, args []sqlite3.Value) { s.fail("%s"
 func compareUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if order, known := s.compareValues(args[0], args[1], args[2:]); known {
 		ctx.ResultInt(order)
+	}
+}
+
+func nullIf(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if order, known := s.compareValues(args[0], args[1], nil); order != 0 || !known {
+		ctx.ResultValue(args[0])
 	}
 }
 

@@ -73,6 +73,7 @@ func (r *rewriter) isWholeConstant(e ast.Expr) bool {
 // calculated returns the value of an expression that calls a function of its [sqlfunc.Arithmetic]. A real
 // one may give a long quotient, which only the next such function reads.
 func (r *rewriter) calculated(e ast.Expr, v value, divides bool, operands ...operand) value {
+	r.usedAsNumber(operands...)
 	for _, o := range operands {
 		divides = divides || r.rawForm(o) != nativeForm
 		r.keep(o.node)
@@ -160,6 +161,7 @@ func (r *rewriter) wantCount(o operand, check string, suspect content) {
 
 // wantReal is wantNumber for a function of SQLite that takes a real.
 func (r *rewriter) wantReal(o operand) {
+	r.usedAsNumber(o)
 	if !r.wantDigits(o.node, nearestReal) && (o.form != nativeForm || !o.isNumber()) {
 		r.wrap(o.node, call(sqlfunc.ToReal))
 	}
@@ -167,6 +169,7 @@ func (r *rewriter) wantReal(o operand) {
 
 // wantWhole is wantNumber for what takes an integer.
 func (r *rewriter) wantWhole(operands ...operand) {
+	r.usedAsNumber(operands...)
 	for _, o := range operands {
 		if !o.isInteger() && o.kind != nullKind {
 			r.wrap(o.node, call(sqlfunc.ToWhole))
@@ -181,6 +184,7 @@ func (v value) mayBeText() bool {
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
 func (r *rewriter) wantNumber(o operand) value {
 	r.checkNoTime(o.node, o.value)
+	r.usedAsNumber(o)
 	if isShortInteger := o.is(isDigits) && !o.is(isLong); !isShortInteger && !o.isNumber() && o.kind != nullKind {
 		r.wrap(o.node, call(sqlfunc.ToNumber))
 	}

@@ -155,10 +155,14 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 
 // withNumber converts what is compared with a number or a boolean.
 func (r *rewriter) withNumber(p purpose, o, number *operand) {
+	isText, isBoolean := o.kind == textKind, number.kind == booleanKind
+	mayBeCode := isText && number.parameter != nil && p == forEquality && !o.is(isDigits)
+	if !isBoolean && !mayBeCode {
+		r.usedAsNumber(*o)
+	}
 	if o.kind == jsonKind && !o.constant {
 		o.convert(fromJSON, dynamicKind)
 	}
-	isText, isBoolean := o.kind == textKind, number.kind == booleanKind
 	switch {
 	case o.kind == jsonKind:
 		r.refuseList(o, number)
@@ -169,7 +173,7 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 		if number.kind != realKind { // no index of o could serve a comparison of numbers
 			o.convert(call(sqlfunc.TryNumber), numberKind)
 		}
-	case isText && number.parameter != nil && p == forEquality && !o.is(isDigits):
+	case mayBeCode:
 		r.wantText(number.value)
 	case isText && o.affinity && !number.affinity:
 		r.columnWithNumber(p, o, number)
@@ -253,6 +257,23 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 
 func (r *rewriter) refuseList(list, other *operand) {
 	r.refuse(list.node, listAdvice, "%s is compared with the whole list %s", r.show(other.node), r.show(list.node))
+}
+
+// nullIf makes nullif compare as = does.
+func (r *rewriter) nullIf(f *ast.FuncCall, args []operand) value {
+	a, b := &args[0], &args[len(args)-1]
+	a.affinity, a.column, b.affinity, b.column = false, false, false, false // no index is at stake
+	switch {
+	case len(args) != 2: // SQLite reports it
+	case needValues(forEquality, *a, *b):
+		r.replace(spanOf(f.Name), sqlfunc.NullIf)
+	case b.kind == textKind:
+		r.withText(forEquality, a, b)
+	case a.kind == textKind:
+		r.withText(forEquality, b, a)
+	}
+	r.compareArguments(forEquality, args)
+	return a.value
 }
 
 // compareArguments prepares nullif, min and max. They return an operand, so times keep their text.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +34,8 @@ const (
 	isJSON                             // begins as a string, an array or an object
 	isPlainPattern                     // for which SQLite's LIKE is right
 	isList                             // '[1, 2]'
+	isObject                           // '{"a": 1}'
+	isLikeTime                         // '2026-02-30'
 	isSubsec                           // the modifier that adds a fraction to seconds
 	isWhole                            // a decimal that is bound as an integer
 	isMinusOne                         // the divisor with which an integer can overflow
@@ -64,6 +67,8 @@ func (c content) when(condition bool) content {
 	return 0
 }
 
+var likeTime = regexp.MustCompile(`^\d{4}-\d\d?-\d[-+:.\dTZ ]*$`)
+
 func textConstant(text string) value {
 	const digits, month = "0123456789", len("2006-01")
 	v := value{kind: textKind, constant: true}
@@ -84,6 +89,8 @@ func textConstant(text string) value {
 		isTimePrefix.when(sqlfunc.IsTimePrefix(text)) |
 		isOtherDate.when(strings.ContainsAny(text, digits) && !sqlfunc.IsTimePrefix(text[:min(len(text), month)])) |
 		isJSON.when(strings.ContainsAny(text[:1], `"[{`) || text == "null") |
+		isLikeTime.when(likeTime.MatchString(text)) |
+		isObject.when(text[0] == '{' && json.Valid([]byte(text))) |
 		isList.when(text[0] == '[' && json.Valid([]byte(text)))
 	v.layout, v.clock = layoutOf(text)
 	return v

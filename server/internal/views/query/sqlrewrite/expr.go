@@ -168,6 +168,9 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpAdd, ast.OpSub, ast.OpMul, ast.OpDiv, ast.OpMod:
 		return r.arithmetic(e, x, y)
 	case ast.OpConcat:
+		if x.kind == jsonKind && (y.kind == jsonKind || y.is(isObject|isList)) || y.kind == jsonKind && x.is(isObject|isList) {
+			r.refuse(e, "write json_set(x, '$.field', value) or json_insert(x, '$[#]', item), or use ->> to get text", "%s joins JSON as text, and does not merge it", r.show(e))
+		}
 		r.asText(e.X, x)
 		r.asText(e.Y, y)
 		if x.kind == timeKind { // as in date(due) || ' 12:00'
@@ -273,17 +276,17 @@ func (r *rewriter) caseExpr(e *ast.CaseExpr, s *scope) value {
 	if e.Operand != nil {
 		compared = append(compared, r.row(e.Operand, s))
 	}
-	result := r.expr(e.Else, s)
+	results := []operand{{value: r.expr(e.Else, s), node: e.Else}}
 	for _, branch := range e.Whens {
 		if e.Operand != nil {
 			compared = append(compared, r.row(branch.When, s))
 		} else {
 			r.condition(branch.When, s)
 		}
-		result = either(result, r.expr(branch.Then, s))
+		results = append(results, operand{value: r.expr(branch.Then, s), node: branch.Then})
 	}
 	if e.Operand != nil {
 		r.compareRows(forEquality, compared...)
 	}
-	return result.computed()
+	return r.choice(results).computed()
 }

@@ -111,8 +111,45 @@ func (r *rewriter) sortColumn(c *field, v value) {
 	c.form = mixedForm
 }
 
-// extreme prepares min or max, and returns the form of its result.
-func (r *rewriter) extreme(args []operand) form {
+// extreme prepares min or max, and returns its value.
+func (r *rewriter) extreme(f *ast.FuncCall, args []operand) value {
+	v := anyOf(args)
+	switch {
+	case r.numericExtremes[f]:
+		r.usedAsNumber(args...)
+		for i := range args {
+			if args[i].kind == jsonKind {
+				args[i].convert(fromJSON, dynamicKind)
+			}
+			args[i].convert(call(sqlfunc.ToNumber), dynamicKind) // numberKind would cost a collation
+		}
+		r.convertOperands(args)
+		v = v.asNumber()
+	case len(args) == 1:
+		e := unparenthesized(f.Args[0])
+		r.ordered(e, e, args[0].value)
+	default:
+		r.compareArguments(forOrder, args)
+		v = anyOf(args)
+	}
+	if v.form = r.extremeForm(args); v.mayBeText() {
+		v.extreme = f
+	}
+	return r.read(f, v)
+}
+
+// usedAsNumber has the min or max that gives a value compare numbers, so that '100' is above '9'. The
+// call has been walked by now, so [Rewrite] starts again.
+func (r *rewriter) usedAsNumber(operands ...operand) {
+	for _, o := range operands {
+		if o.extreme != nil {
+			r.numericExtremes[o.extreme] = true
+		}
+	}
+}
+
+// extremeForm makes the arguments of min or max sortable, and returns the form of its result.
+func (r *rewriter) extremeForm(args []operand) form {
 	all, areNative, areKeys := anyOf(args), true, true
 	for _, o := range args {
 		areNative, areKeys = areNative && o.form == nativeForm, areKeys && r.rawForm(o) == keyForm

@@ -69,9 +69,12 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 		r.wantColumns(f.Over, fold(f.Name.Name) == "row_number")
 	}
 	if isAggregate(f) {
-		s.aggregates = append(s.aggregates, f)
+		owner := r.aggregatedScope(f, s)
+		owner.aggregates = append(owner.aggregates, f)
 	}
-	if f.Distinct && len(args) > 0 {
+	if adds := slices.Contains([]string{"avg", "sum", "total"}, fold(f.Name.Name)); f.Distinct && adds && len(args) > 0 {
+		r.wantNumber(args[0]) // "1.0" and "1" are one number
+	} else if f.Distinct && len(args) > 0 {
 		r.distinct(f.Args[0], args[0].value)
 	}
 	v := r.result(f, args).computed()
@@ -100,20 +103,23 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 	if len(args) == 0 {
 		return fixed
 	}
+	if k == fractionKind {
+		r.usedAsNumber(args...)
+	}
 	switch first := args[0]; name {
 	case "coalesce", "ifnull":
 		if first.parameter != nil && first.isNumber() && anyOf(args[1:]).kind == textKind { // an optional filter
 			r.wantText(first.value)
 			args[0].value = value{kind: textKind}
 		}
-		return anyOf(args)
+		return r.choice(args)
 	case "if", "iif":
 		var results []operand
 		for ; len(args) > 1; args = args[2:] {
 			r.wantTruth(args[0].node, args[0].value)
 			results = append(results, args[1])
 		}
-		return anyOf(append(results, args...))
+		return r.choice(append(results, args...))
 	case "lag", "lead":
 		if len(args) > 1 {
 			r.distanceInRows(f, args[1])
@@ -125,18 +131,9 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 	case "first_value", "last_value", "likelihood", "likely", "unlikely":
 		return first.value
 	case "nullif":
-		r.compareArguments(forEquality, args)
-		return args[0].value
+		return r.nullIf(f, args)
 	case "min", "max":
-		if len(args) == 1 {
-			e := first.node.(ast.Expr)
-			r.ordered(e, e, first.value)
-		} else {
-			r.compareArguments(forOrder, args)
-		}
-		v := anyOf(args)
-		v.form = r.extreme(args)
-		return r.read(f, v)
+		return r.extreme(f, args)
 	case "ceil", "ceiling", "floor", "round", "trunc":
 		v := value{kind: max(fractionKind, first.asNumber().kind), float: first.float || first.kind > numberKind}
 		if len(args) > 1 {

@@ -178,6 +178,19 @@ func (g *grouping) varyingIn(n ast.Node) *field {
 	return nil
 }
 
+// aggregatedScope returns the innermost SELECT of whose columns an aggregate reads one. It aggregates the
+// rows of that, even from inside a subquery.
+func (r *rewriter) aggregatedScope(call *ast.FuncCall, s *scope) *scope {
+	for owner := s; owner != nil; owner = owner.outer {
+		for _, child := range call.Children() {
+			if (&grouping{rewriter: r, scope: owner}).varyingIn(child) != nil {
+				return owner
+			}
+		}
+	}
+	return s
+}
+
 // isOfSubquery reports whether an aggregate belongs to a subquery, because it has a column of that.
 func (g *grouping) isOfSubquery(call *ast.FuncCall) (reads bool) {
 	ast.Walk(call, func(n ast.Node) bool {

@@ -97,14 +97,19 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	if err != nil {
 		return nil, err
 	}
-	r := &rewriter{
-		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
-		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, extractions: map[extractionAt]*extraction{},
-		parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
-		safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{},
-		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
+	r := &rewriter{steps: stepsBase + stepsPerByte*len(q.SQL), numericExtremes: map[*ast.FuncCall]bool{}}
+	var answer relation
+	for known := -1; known < len(r.numericExtremes); {
+		known = len(r.numericExtremes)
+		r = &rewriter{
+			query: q, tables: tables, steps: r.steps, numericExtremes: r.numericExtremes,
+			resolved: map[ast.Node]*field{}, arguments: map[int]value{}, extractions: map[extractionAt]*extraction{},
+			parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
+			safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{},
+			wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
+		}
+		answer = r.selectStmt(stmt, &scope{}, asAnswer, nil)
 	}
-	answer := r.selectStmt(stmt, &scope{}, asAnswer, nil)
 	if r.refusal != nil {
 		return nil, r.refusal
 	}
@@ -128,7 +133,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	return result, nil
 }
 
-// rewriter walks the tree once, but for recursive tables of WITH.
+// rewriter walks the tree once, but for recursive tables of WITH. [Rewrite] may need several.
 type rewriter struct {
 	query  *firn.SQLQuery
 	tables func(string) *Table
@@ -154,6 +159,8 @@ type rewriter struct {
 	wanted        map[ast.Node]digitsWanted // of what reads JSON
 	readings      map[ast.Node]*reading
 	extractions   map[extractionAt]*extraction
+
+	numericExtremes map[*ast.FuncCall]bool // see [rewriter.usedAsNumber]
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.

@@ -1,6 +1,8 @@
 package sqlrewrite
 
 import (
+	"cmp"
+
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
@@ -84,7 +86,8 @@ type value struct {
 	constant  bool // a literal or a parameter
 	content   content
 	parameter *ast.BindParam
-	origin    *TableColumn // whose values it has
+	origin    *TableColumn  // whose values it has
+	extreme   *ast.FuncCall // a min or max that has chosen it in the order of texts
 
 	labels       bool        // it is one of several constants that are labels
 	extracted    *extraction // that reads it from JSON
@@ -152,7 +155,7 @@ func either(a, b value) value {
 		form: longForm.when(a.form != nativeForm || b.form != nativeForm), real: a.real && b.real,
 		quotient: a.quotient || b.quotient || a.isReal() || b.isReal(), cast: a.cast || b.cast, sized: a.sized || b.sized,
 		loose: a.loose || b.loose, float: a.float && b.float, short: short, summed: a.summed || b.summed, fromArgument: dependsOnArgument(a, b),
-		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
+		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant, extreme: cmp.Or(a.extreme, b.extreme),
 	}
 	bothTimes := a.layout != noLayout && b.layout != noLayout
 	if a.layout == b.layout {
