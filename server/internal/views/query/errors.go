@@ -124,7 +124,7 @@ func describe(sql string, err error) string {
 	if name, found := strings.CutPrefix(messageOf(err), "no such function: "); found {
 		return text + spellingAdvice(name+"(")
 	}
-	if detail != nil && detail.SQL() != "" { // it is about the text, and not about a value
+	if isAboutText := detail != nil && detail.SQL() != ""; isAboutText || strings.HasPrefix(text, "DISTINCT aggregates") {
 		text += spellingAdvice(sql)
 	}
 	return text

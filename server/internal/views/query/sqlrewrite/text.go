@@ -2,6 +2,7 @@ package sqlrewrite
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -81,6 +82,9 @@ func (r *rewriter) arrayLength(f *ast.FuncCall, args []operand) {
 	}
 }
 
+// printfVerb matches a conversion that takes one argument.
+var printfVerb = regexp.MustCompile(`%[^*a-zA-Z]*[a-zA-Z]`)
+
 // printf has the format checked, and the numbers rounded as decimals.
 func (r *rewriter) printf(f *ast.FuncCall, format operand, values []operand) {
 	r.places++
@@ -91,7 +95,14 @@ func (r *rewriter) printf(f *ast.FuncCall, format operand, values []operand) {
 		printed = sqlfunc.PrintedAgain
 	}
 	l, isLiteral := format.node.(*ast.Literal)
+	var verbs []string
+	if isLiteral && !strings.Contains(l.Value, "*") {
+		verbs = printfVerb.FindAllString(strings.ReplaceAll(l.Value, "%%", ""), -1)
+	}
 	for i, v := range values {
+		if i < len(verbs) && strings.ContainsAny(verbs[i], "dieEfgG") {
+			r.usedAsNumber(v)
+		}
 		if isLiteral && strings.Count(l.Value, "%") == strings.Count(l.Value, "%s") {
 			v.extracted.root().spells = true
 		}
