@@ -232,7 +232,7 @@ func TestMisspeltDaysFailWhereverAnIndexHasThem(t *testing.T) {
 
 	for _, condition := range []string{"org = 'sound' AND day > date(now())", "org = 'sound' AND day > now()"} {
 		plan := rowsText(n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN SELECT count(*) FROM logs WHERE " + condition}).Rows)
-		if strings.Contains(plan, "SCAN") || strings.Count(plan, "org=?") != 2 {
+		if strings.Contains(plan, "SCAN logs") || strings.Count(plan, "org=?") != 2 {
 			t.Errorf("%s reads other rows than those of its org: %s", condition, plan)
 		}
 	}

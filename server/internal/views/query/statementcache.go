@@ -24,15 +24,15 @@ type cachedStatement struct {
 }
 
 // action is a question of SQLite to the authorizer. SQLite asks only while it compiles, so the
-// cache repeats the questions for each run.
+// cache repeats each different question for each run.
 type action struct {
 	code                          sqlite3.AuthorizerActionCode
 	table, column, schema, within string
 }
 
 func (r *reader) recordAndAuthorize(code sqlite3.AuthorizerActionCode, table, column, schema, within string) sqlite3.AuthorizerReturnCode {
-	if r.run != nil && len(r.actions) <= cachedActionsMax {
-		r.actions = append(r.actions, action{code, table, column, schema, within})
+	if a := (action{code, table, column, schema, within}); r.run != nil && len(r.actions) <= cachedActionsMax && !slices.Contains(r.actions, a) {
+		r.actions = append(r.actions, a)
 	}
 	return r.authorize(code, table, column, schema, within)
 }

@@ -17,8 +17,10 @@ import (
 // term is one of the conditions that AND joins.
 type term struct {
 	ast.Expr
-	column      string // one from which it computes; "": none
-	isIndexed   bool   // that column
+	column      string   // one from which it computes; "": none
+	isIndexed   bool     // that column
+	operand     ast.Node // has that column, and no affinity or index that a wrapper would hide; may be nil
+	mayFail     bool
 	hasSubquery bool
 	isFixed     bool // it may select by an index, which a wrapper would prevent
 }
@@ -26,8 +28,10 @@ type term struct {
 // deferComputations has SQLite test the terms that may fail after the others, unless it does so anyway.
 func (r *rewriter) deferComputations(s *scope) {
 	var terms []term
-	for _, e := range slices.Backward(s.conditions) { // WHERE is tested before ON
-		terms = r.appendTerms(terms, e)
+	for _, condition := range slices.Backward(s.conditions) { // WHERE is tested before ON
+		for _, e := range appendTerms(nil, condition) {
+			terms = append(terms, r.termOf(e))
+		}
 	}
 	var computes, hasSubquery, isNeeded bool
 	for _, t := range terms {
@@ -38,20 +42,28 @@ func (r *rewriter) deferComputations(s *scope) {
 	for _, t := range terms {
 		if isNeeded && t.column != "" && !t.isFixed {
 			r.wrap(t.Expr, wrapper{"CASE WHEN ", " THEN 1 WHEN 0 THEN (SELECT " + t.column + ") END"})
+		} else if isNeeded && t.operand != nil {
+			r.wrap(t.operand, withSubquery(t.column))
 		}
 	}
 }
 
-func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
+// withSubquery gives an expression a subquery that never runs.
+func withSubquery(column string) wrapper {
+	return wrapper{"CASE WHEN 0 THEN (SELECT " + column + ") ELSE ", " END"}
+}
+
+func appendTerms(terms []ast.Expr, e ast.Expr) []ast.Expr {
 	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
-		return r.appendTerms(r.appendTerms(terms, and.X), and.Y)
+		return appendTerms(appendTerms(terms, and.X), and.Y)
 	}
-	return append(terms, r.termOf(e))
+	return append(terms, e)
 }
 
 func (r *rewriter) termOf(e ast.Expr) term {
 	t, computedUntil, safeUntil := term{Expr: e}, 0, 0
 	var first *source
+	var operand ast.Node // the latest
 	ast.Walk(e, func(n ast.Node) bool {
 		r.spend(stepsPerValue)
 		f := r.resolved[n]
@@ -65,9 +77,19 @@ func (r *rewriter) termOf(e ast.Expr) term {
 			} else if r.parsed[n] || r.mayFail(n) {
 				computedUntil = max(computedUntil, n.End())
 			}
+			if cast, ok := n.(*ast.CastExpr); ok {
+				operand = cast.X
+			} else if isCalculated(inner(n)) && inner(n) != inner(operand) {
+				operand = n
+			}
 			return true
-		case n.Pos() < computedUntil || f.computes || r.parsed[n] && !f.indexed:
-			t.column, t.isIndexed = r.query.SQL[n.Pos():n.End()], f.indexed
+		case n.Pos() < computedUntil || f.computes || r.parsed[n]:
+			t.column, t.isIndexed, t.operand = r.query.SQL[n.Pos():n.End()], f.indexed, nil
+			if operand != nil && n.Pos() < operand.End() {
+				t.operand = operand
+			} else if r.parsed[n] {
+				t.operand, t.isFixed = n, t.isFixed || f.indexed // for its range of days
+			}
 		case n.Pos() < safeUntil: // where it selects by no index
 		case f.indexed || f.hidden || f.source.counting != nil && f.kind != jsonKind:
 			t.isFixed = true
@@ -75,7 +97,17 @@ func (r *rewriter) termOf(e ast.Expr) term {
 		t.isFixed, first = t.isFixed || first != nil && first != f.source, f.source // a join
 		return false
 	})
+	t.mayFail = computedUntil > 0 || t.column != ""
 	return t
+}
+
+// isCalculated recognises arithmetic and calls, but for the hints that SQLite looks through.
+func isCalculated(n ast.Node) bool {
+	if f, ok := n.(*ast.FuncCall); ok {
+		return !slices.Contains([]string{"likelihood", "likely", "unlikely"}, fold(f.Name.Name))
+	}
+	e, ok := n.(*ast.BinaryExpr)
+	return ok && (exactOperators[e.Op] != "" || e.Op == ast.OpPtr2 || e.Op == ast.OpConcat)
 }
 
 var safeFunctions = strings.Fields(`coalesce concat concat_ws glob ifnull instr json_extract json_type json_valid length like lower

@@ -17,42 +17,85 @@ import (
 //
 //	day < now()    (_firn_time(day) < now() AND day < _firn_day_bound(now(), (SELECT max(day) FROM t), 2))
 
-// indexedRows returns a FROM and WHERE for the part of an index that the condition around e reads in the
-// order of a column. It is "" if the column's extremes would take a scan, or if another index selects better.
-func (r *rewriter) indexedRows(e ast.Expr, column operand, s *scope) (best string) {
-	f, named, longest := r.resolved[inner(column.node)], map[string][]ast.Expr{}, 0
+// indexedRows returns a FROM and WHERE for the part of an index that some terms read in the order of a
+// column. It is "" if the column's extremes would take a scan, or if another index selects better.
+func (r *rewriter) indexedRows(terms []ast.Expr, column operand, s *scope) (best string) {
+	f, longest := r.resolved[inner(column.node)], 0
 	if f == nil || !column.indexed || column.kind != textKind || column.origin == nil {
 		return ""
 	}
-	for _, c := range s.conditions {
-		if c.Pos() < e.Pos() && e.End() <= c.End() && f.source != nil && f.source.isView {
-			r.findNamed(c, f.source, named) // in the terms before e, so no parameter is repeated before it has its number
+	for _, manyValues := range []bool{false, true} { // a list may select worse than the range alone
+		tests := r.equalities(terms, f.source, s, manyValues)
+		for _, index := range r.tables(column.origin.Table).Indexes {
+			rows, n := "FROM "+quoted(column.origin.Table)+" WHERE 1", 0
+			for ; n < len(index) && index[n] != column.origin.Column && tests[fold(index[n])] != ""; n++ {
+				rows += " AND " + quoted(index[n]) + tests[fold(index[n])]
+			}
+			if n >= longest && slices.Index(index, column.origin.Column) == n {
+				best, longest = rows, n
+			} else if n > longest && !manyValues {
+				best, longest = "", n
+			}
 		}
-	}
-	for _, index := range r.tables(column.origin.Table).Indexes {
-		rows, n := "FROM "+quoted(column.origin.Table)+" WHERE 1", 0
-		for ; n < len(index) && index[n] != column.origin.Column && len(named[fold(index[n])]) == 1; n++ {
-			constant, _ := r.repeated(named[fold(index[n])][0])
-			rows += " AND " + quoted(index[n]) + " = " + constant
-		}
-		if n >= longest && slices.Index(index, column.origin.Column) == n {
-			best, longest = rows, n
-		} else if n > longest {
-			best, longest = "", n
+		if best != "" || longest > 0 {
+			break
 		}
 	}
 	return best
 }
 
+// equalities returns the tests, such as " IN (?1)", with which terms limit the columns of a view. The terms
+// may not have been walked yet.
+func (r *rewriter) equalities(terms []ast.Expr, src *source, s *scope, manyValues bool) map[string]string {
+	tests := map[string]string{}
+	add := func(column ast.Expr, values ...ast.Expr) {
+		f, texts := r.fieldOf(column, s), make([]string, len(values))
+		if f == nil || f.source != src || src == nil || !src.isView || len(values) > 1 && !manyValues {
+			return
+		}
+		for i, e := range values {
+			if texts[i], _ = r.repeated(e); r.fieldOf(e, s) != nil || texts[i] == "" {
+				return
+			}
+		}
+		tests[f.folded] = " IN (" + strings.Join(texts, ", ") + ")"
+	}
+	for _, e := range terms {
+		if in, ok := unparenthesized(e).(*ast.InExpr); ok && !in.Not && len(in.List) > 0 {
+			add(in.X, in.List...)
+		} else if eq, ok := unparenthesized(e).(*ast.BinaryExpr); ok && eq.Op == ast.OpEq {
+			add(eq.X, eq.Y)
+			add(eq.Y, eq.X)
+		}
+	}
+	return tests
+}
+
+// termsWith returns the terms that hold wherever e matters, and the condition that a range for e extends.
+// That ends after them, since a parameter can be repeated only once it has its number.
+func termsWith(e ast.Expr, s *scope) (terms []ast.Expr, extended ast.Expr) {
+	i := slices.IndexFunc(s.conditions, func(c ast.Expr) bool { return c.Pos() <= e.Pos() && e.End() <= c.End() })
+	if i < 0 {
+		return nil, e
+	}
+	terms = appendTerms(nil, s.conditions[i])
+	if !slices.ContainsFunc(terms, func(t ast.Expr) bool { return unparenthesized(t) == e }) {
+		return slices.DeleteFunc(terms, func(t ast.Expr) bool { return t.End() > e.Pos() }), e
+	}
+	return terms, s.conditions[i]
+}
+
 // addDayRange extends the condition e, which implies "x op y". Both are not yet converted. Unless
 // they will be, they are compared as text, and the range needs no margin.
 func (r *rewriter) addDayRange(e ast.Expr, x operand, op ast.Operator, y operand, s *scope, converts bool) {
+	terms, extended := termsWith(e, s)
+	r.spend(len(terms))
 	add := func(column operand, operator, extreme string, time operand, days int) {
 		name, hasName := r.repeated(column.node.(ast.Expr))
 		text, ok := r.repeatedTime(time.node.(ast.Expr))
-		if rows := r.indexedRows(e, column, s); rows != "" && ok && hasName {
+		if rows := r.indexedRows(terms, column, s); rows != "" && ok && hasName {
 			end := fmt.Sprintf("SELECT %s(%s) %s", extreme, quoted(column.origin.Column), rows)
-			r.wrap(e, wrapper{"(", fmt.Sprintf(" AND %s %s %s(%s, (%s), %d))", name, operator, sqlfunc.DayBound, text, end, days)})
+			r.wrap(extended, wrapper{"(", fmt.Sprintf(" AND %s %s %s(%s, (%s), %d))", name, operator, sqlfunc.DayBound, text, end, days)})
 		}
 	}
 	if op == ast.OpEq || op == ast.OpLt || op == ast.OpLe {
@@ -74,7 +117,7 @@ func (r *rewriter) checkDays(e ast.Expr, s *scope, column operand, dates ...oper
 		ok = ok && areDays(column.value, date.value) && (hasRange || !column.indexed)
 	}
 	filtersView := ok && len(s.sources) == 1 && len(s.conditions) == 1 && s.sources[0].isView && r.columnOf(inner(column.node), s.sources[0]) != ""
-	if filtersView && r.asksOnlyDays(s.conditions[0], e, column.node.(ast.Expr)) && r.indexedRows(e, column, s) != "" {
+	if filtersView && r.asksOnlyDays(s.conditions[0], e, column.node.(ast.Expr)) && r.indexedRows(nil, column, s) != "" {
 		// No other term can exclude such a text, so the index finds it. A test in each row would cost two thirds of the rate.
 		r.wrap(dates[0].node, wrapper{"iif(" + checkEnd(column.origin, "< '190'", ">", "min") + " + " + checkEnd(column.origin, "> '21'", "<", "max") + " >= 0, ", ", NULL)"})
 		return false

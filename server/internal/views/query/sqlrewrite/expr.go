@@ -24,10 +24,9 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 	case *ast.BindParam:
 		return r.parameter(e)
 	case *ast.Ident:
-		return r.reference(e, s, "", e.Name)
+		return r.reference(e, s, e.Name)
 	case *ast.QualifiedRef:
-		table, column := namesIn(e)
-		return r.reference(e, s, table, column)
+		return r.reference(e, s, "")
 	case *ast.ParenExpr:
 		return r.expr(e.X, s)
 	case *ast.CollateExpr:
@@ -96,7 +95,30 @@ func (r *rewriter) exprs(list []ast.Expr, s *scope) []operand {
 	return operands
 }
 
-func (r *rewriter) condition(e ast.Expr, s *scope) { r.wantTruth(e, r.expr(e, s)) }
+func (r *rewriter) condition(e ast.Expr, s *scope) {
+	r.tested[unparenthesized(e)] = true
+	r.wantTruth(e, r.expr(e, s))
+}
+
+// logicalOperands walks the operands of AND or OR. Unless the second has a subquery, SQLite evaluates it
+// in any case for a value, and ahead of a first operand that has one.
+func (r *rewriter) logicalOperands(e *ast.BinaryExpr, s *scope) []operand {
+	r.tested[unparenthesized(e.X)], r.tested[unparenthesized(e.Y)] = r.tested[e], r.tested[e]
+	operands := r.exprs([]ast.Expr{e.X, e.Y}, s)
+	for _, o := range operands {
+		r.wantTruth(o.node, o.value)
+	}
+	if r.tested[e] && r.subqueryAt < e.Pos() {
+		return operands
+	}
+	if second := r.termOf(e.Y); !r.tested[e] && second.mayFail {
+		r.wrap(e.Y, withSubquery("0"))
+		r.subqueryAt = e.Y.Pos()
+	} else if second.operand != nil { // a test may use an index
+		r.wrap(second.operand, withSubquery("0"))
+	}
+	return operands
+}
 
 // wantTruth converts a condition. To SQLite, the text 'true' is false.
 func (r *rewriter) wantTruth(e ast.Node, v value) {
@@ -191,13 +213,12 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 // and leaves "x AND 0" alone. SQLite drops x unread, unless it has a function.
 func (r *rewriter) and(e *ast.BinaryExpr, s *scope) value {
 	before := r.findings
-	for _, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
+	for _, o := range r.logicalOperands(e, s) {
 		isZero := o.isInteger() && o.is(isEmpty)
 		if isFalse := isZero && o.constant && o.parameter == nil; isFalse || asksIfLiteralIsNull(o.node) {
 			r.findings = before
 			return integerConstant(0)
 		}
-		r.wantTruth(o.node, o.value)
 	}
 	return truthValue
 }
@@ -231,8 +252,8 @@ func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 	r.alternatives++
 	defer func() { r.alternatives-- }()
 	result := truthValue
-	for i, o := range r.exprs([]ast.Expr{e.X, e.Y}, s) {
-		if r.wantTruth(o.node, o.value); o.parameter != nil && o.kind == integerKind && !o.isBit() {
+	for i, o := range r.logicalOperands(e, s) {
+		if o.parameter != nil && o.kind == integerKind && !o.isBit() {
 			r.refuseNumberAsCondition(o.node)
 		}
 		if !o.is(isAlwaysTrue) && !r.matchesArgument(o.node) {

@@ -53,6 +53,7 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	}
 	branches := asInteger(fold(f.Name.Name) == "iif" || fold(f.Name.Name) == "if")
 	r.alternatives += branches
+	aggregates := len(s.aggregates)
 	args := r.exprs(f.Args, s)
 	r.alternatives -= branches
 	r.noteExtraction(f)
@@ -74,7 +75,11 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if f.Distinct && len(args) > 0 {
 		r.distinct(f.Args[0], args[0].value)
 	}
+	edits := len(r.edits)
 	v := r.result(f, args).computed()
+	if f.Over != nil && f.Filter != nil && len(s.aggregates) == aggregates { // a subquery would take them for its own
+		r.filterFirst(f, args, r.edits[edits:])
+	}
 	if fold(f.Name.Name) == "json_extract" {
 		v.extracted = r.extraction(f, "")
 	}

@@ -101,7 +101,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
 		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, extractions: map[extractionAt]*extraction{},
 		parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
-		safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{},
+		safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{}, tested: map[ast.Expr]bool{},
 		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
 	}
 	answer := r.selectStmt(stmt, &scope{}, asAnswer, nil)
@@ -139,6 +139,7 @@ type rewriter struct {
 	places    int                 // how many there are at which values meet
 	parsed    map[ast.Node]bool   // the expressions whose text must be a time or a boolean
 	safe      map[ast.Node]bool   // the computations that succeed for any value of their operands
+	tested    map[ast.Expr]bool   // the conditions, and the operands of their ANDs and ORs
 	moves     moves
 	dataReads []DataRead
 	tokens    []token.Token // nil until they are needed
@@ -146,6 +147,7 @@ type rewriter struct {
 	depth     int
 
 	alternatives  int // how many ORs and CASEs are around the expression that is walked
+	subqueryAt    int // the offset of the latest SELECT that was walked or added
 	hidesTypes    bool
 	readsArgument bool                      // more of it than its [Shape] has decided something
 	truncated     map[ast.Expr]bool         // the expressions whose fraction is not wanted

@@ -83,27 +83,40 @@ func (r *rewriter) findAlias(s *scope, name string) *field {
 	return nil
 }
 
-// reference resolves a name in SQLite's order: columns, aliases, and then the same further out.
-func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
-	table, name = fold(table), fold(name)
-	for ; s != nil; s = s.outer {
-		f := r.findColumn(s.sources, table, name)
-		if f == nil && table == "" {
-			f = r.findAlias(s, name)
-		}
-		if f != nil {
-			r.resolved[e], f.kept = f, true
-			if f.ambiguous {
-				r.refuse(e, "give them different names with AS", "the subquery has several columns named %.64s", f.name)
-			}
-			if f.form == itemForm {
-				r.jsonReads = append(r.jsonReads, e)
-				return itemValue(f.selected())
-			}
-			return r.read(e, f.selected())
+// fieldOf resolves a name in SQLite's order: columns, aliases, and then the same further out. It returns
+// nil for any other expression.
+func (r *rewriter) fieldOf(e ast.Expr, s *scope) (f *field) {
+	var table, name string
+	switch e := unparenthesized(e).(type) {
+	case *ast.Ident:
+		name = e.Name
+	case *ast.QualifiedRef:
+		table, name = namesIn(e)
+	default:
+		return nil
+	}
+	for ; s != nil && f == nil; s = s.outer {
+		if f = r.findColumn(s.sources, fold(table), fold(name)); f == nil && table == "" {
+			f = r.findAlias(s, fold(name))
 		}
 	}
-	if name == "true" || name == "false" {
+	return f
+}
+
+// reference returns the value of a name.
+func (r *rewriter) reference(e ast.Expr, s *scope, name string) value {
+	if f := r.fieldOf(e, s); f != nil {
+		r.resolved[e], f.kept = f, true
+		if f.ambiguous {
+			r.refuse(e, "give them different names with AS", "the subquery has several columns named %.64s", f.name)
+		}
+		if f.form == itemForm {
+			r.jsonReads = append(r.jsonReads, e)
+			return itemValue(f.selected())
+		}
+		return r.read(e, f.selected())
+	}
+	if name = fold(name); name == "true" || name == "false" {
 		return value{kind: booleanKind, constant: true, content: isEmpty.when(name == "false")}
 	}
 	return value{}

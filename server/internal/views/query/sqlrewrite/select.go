@@ -59,6 +59,7 @@ func (r *rewriter) selectStmt(stmt *ast.SelectStmt, outer *scope, u use, defines
 	if stmt.With != nil {
 		r.endWith(stmt.With, outer)
 	}
+	r.subqueryAt = stmt.Pos()
 	hasOneRow := slices.ContainsFunc(rows.keys, func(key []int) bool { return len(key) == 0 })
 	if u == asOneRow && !hasOneRow && !r.limitsToOne(parts[len(parts)-1].query) {
 		r.wantOneRow(stmt, rows.columns)

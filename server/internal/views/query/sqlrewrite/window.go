@@ -46,6 +46,24 @@ func (r *rewriter) window(w *ast.WindowDef, heirs []*ast.WindowDef, s *scope) {
 	}
 }
 
+// filterFirst keeps a window from computing its argument for the rows that its FILTER excludes. They
+// get NULL instead, which only json_group_array would not ignore. conversions are those of the argument.
+//
+//	sum(a / b) FILTER (WHERE b > 0) OVER w    sum((SELECT a / b WHERE b > 0)) OVER w
+func (r *rewriter) filterFirst(f *ast.FuncCall, args []operand, conversions []edit) {
+	if len(args) != 1 || args[0].collated || fold(f.Name.Name) == "json_group_array" || !args[0].mayBeText() && !r.termOf(f.Args[0]).mayFail {
+		return
+	}
+	w := wrapper{"(SELECT ", ")"}
+	for _, c := range conversions {
+		if strings.HasPrefix(c.after, ") COLLATE") { // which does not reach out of a subquery
+			w = c.around(w)
+		}
+	}
+	r.replace(ast.Span{Start: f.Args[0].End(), Stop: f.Filter.Pos()}, "WHERE")
+	r.edits = append(r.edits, edit{Span: ast.Span{Start: f.Args[0].Pos(), Stop: f.Filter.End()}, wrapper: w})
+}
+
 // distanceInRows prepares the second argument of lag or lead. SQLite's lag cannot look ahead, but its
 // lead can look back.
 func (r *rewriter) distanceInRows(f *ast.FuncCall, o operand) {
