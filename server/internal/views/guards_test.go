@@ -38,6 +38,8 @@ func TestLaterTermsProtectComputations(t *testing.T) {
 		"events WHERE time > data->>'day' AND data->>'org' = 'ann'":                                 1,
 		"events WHERE data->>'day' < time AND pg_input_is_valid(data->>'day', 'timestamp')":         1,
 		"events WHERE position < CAST(data->>'price' AS integer) AND data->>'org' = 'ann'":          2,
+		"events WHERE data->>'amount' / (data->>'q') > 1 AND data->>'q' > 0":                        1,
+		"orders WHERE n / (id - 2) > 1 AND id - 2 <> 0":                                             1,
 		"orders WHERE amount > n / q AND q <> 0":                                                    1,
 		"orders WHERE amount BETWEEN 0 AND n / q AND q <> 0":                                        1,
 		"orders WHERE (amount = 1.5 OR n / q > 2) AND q <> 0":                                       2,
@@ -51,6 +53,7 @@ func TestLaterTermsProtectComputations(t *testing.T) {
 	} {
 		n.want("SELECT count(*) FROM "+rows, fmt.Sprintf("[[%d]]", count))
 	}
+	n.refuses("SELECT id FROM orders WHERE n / (id - 2) > 1 AND id - 1 <> 0", firn.ErrInvalid, "division by zero")
 	n.wantInPlan("SELECT id FROM orders WHERE amount BETWEEN 0 AND n / q AND q <> 0", "amount>?")
 	n.wantInPlan("SELECT id FROM orders WHERE day < now() AND org = 'ann'", "day<?")
 	n.wantInPlan("SELECT id FROM orgs CROSS JOIN orders WHERE amount = 3 / share AND share <> 0", "amount=?")

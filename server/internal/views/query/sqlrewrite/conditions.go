@@ -30,6 +30,7 @@ func (r *rewriter) deferComputations(s *scope) {
 	var terms []term
 	for _, condition := range slices.Backward(s.conditions) { // WHERE is tested before ON
 		for _, e := range appendTerms(nil, condition) {
+			r.excuseZero(condition, e)
 			terms = append(terms, r.termOf(e))
 		}
 	}
@@ -51,6 +52,25 @@ func (r *rewriter) deferComputations(s *scope) {
 // withSubquery gives an expression a subquery that never runs.
 func withSubquery(column string) wrapper {
 	return wrapper{"CASE WHEN 0 THEN (SELECT " + column + ") ELSE ", " END"}
+}
+
+// excuseZero lets earlier terms divide by a zero that e excludes, as in 1 / (a - b) > 2 AND a - b <> 0.
+// Both compute, so they are tested in their order.
+func (r *rewriter) excuseZero(condition, e ast.Expr) {
+	text := func(e ast.Expr) string { return r.query.SQL[inner(e).Pos():inner(e).End()] }
+	test, ok := unparenthesized(e).(*ast.BinaryExpr)
+	excludesZero := ok && slices.Contains([]ast.Operator{ast.OpLt, ast.OpGt, ast.OpNe}, test.Op) && text(test.Y) == "0"
+	if !excludesZero || r.resolved[inner(test.X)] != nil || strings.Contains(text(test.X), "?") {
+		return
+	}
+	ast.Walk(condition, func(n ast.Node) bool {
+		r.spend(1)
+		if d, ok := n.(*ast.BinaryExpr); ok && (d.Op == ast.OpDiv || d.Op == ast.OpMod) && text(d.Y) == text(test.X) {
+			r.wrap(d.Y, wrapper{"nullif(", ", 0)"})
+		}
+		_, isSubquery := n.(*ast.SelectStmt)
+		return !isSubquery && n.Pos() < e.Pos()
+	})
 }
 
 func appendTerms(terms []ast.Expr, e ast.Expr) []ast.Expr {
