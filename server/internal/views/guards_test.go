@@ -105,10 +105,12 @@ func TestRangeOfDaysFollowsOtherTerms(t *testing.T) {
 	t.Parallel()
 	n := startOrders(t)
 	for rows, args := range map[string][]any{
-		"org_orders WHERE $ AND org = 'ann'":        nil,
-		"org_orders WHERE $ AND id = 3":             nil,
-		"org_orders WHERE $ AND org = ? AND id > ?": {"ann", 0},
-		"org_orders WHERE $ AND org IN (?, 'cy')":   {"ann"},
+		"org_orders WHERE $ AND org = 'ann'":                         nil,
+		"org_orders WHERE $ AND id = 3":                              nil,
+		"org_orders WHERE $ AND org = ? AND id > ?":                  {"ann", 0},
+		"org_orders WHERE $ AND org IN (?, 'cy')":                    {"ann"},
+		"orgs CROSS JOIN org_orders ON org = name WHERE share AND $": nil,
+		"orgs CROSS JOIN org_orders ON $ AND name = org WHERE share": nil,
 	} {
 		for _, days := range []string{"day >= date(now())", "day > now()"} {
 			sql := "SELECT id FROM " + strings.ReplaceAll(rows, "$", days)
@@ -116,7 +118,7 @@ func TestRangeOfDaysFollowsOtherTerms(t *testing.T) {
 			n.wantInPlan(sql, "=? AND day>?", args...)
 		}
 	}
-	for _, rows := range []string{"org_orders WHERE $ AND org = 'bob'", "org_orders WHERE $ AND org IN ('ann', 'bob')"} {
+	for _, rows := range []string{"org_orders WHERE $ AND org = 'bob'", "org_orders WHERE $ AND org IN ('ann', 'bob')", "orgs JOIN org_orders ON org = name WHERE $"} {
 		n.refuses("SELECT id FROM "+strings.ReplaceAll(rows, "$", "day < now()"), firn.ErrInvalid, "soon")
 	}
 }

@@ -24,10 +24,10 @@ func (r *rewriter) indexedRows(terms []ast.Expr, column operand, s *scope) (best
 	if f == nil || !column.indexed || column.kind != textKind || column.origin == nil {
 		return ""
 	}
-	for _, manyValues := range []bool{false, true} { // a list may select worse than the range alone
+	for _, manyValues := range []bool{false, true} { // a list or a join may select worse than the range alone
 		tests := r.equalities(terms, f.source, s, manyValues)
 		for _, index := range r.tables(column.origin.Table).Indexes {
-			rows, n := "FROM "+quoted(column.origin.Table)+" WHERE 1", 0
+			rows, n := "FROM "+quoted(column.origin.Table)+" AS days WHERE 1", 0
 			for ; n < len(index) && index[n] != column.origin.Column && tests[fold(index[n])] != ""; n++ {
 				rows += " AND " + quoted(index[n]) + tests[fold(index[n])]
 			}
@@ -54,7 +54,9 @@ func (r *rewriter) equalities(terms []ast.Expr, src *source, s *scope, manyValue
 			return
 		}
 		for i, e := range values {
-			if texts[i], _ = r.repeated(e); r.fieldOf(e, s) != nil || texts[i] == "" {
+			if other := r.fieldOf(e, s); manyValues && other != nil && other.source != nil && other.source != src && other.kind == f.kind {
+				texts[i] = r.query.SQL[e.Pos():e.End()]
+			} else if texts[i], _ = r.repeated(e); other != nil || texts[i] == "" {
 				return
 			}
 		}
@@ -81,6 +83,11 @@ func termsWith(e ast.Expr, s *scope) (terms []ast.Expr, extended ast.Expr) {
 	terms = appendTerms(nil, s.conditions[i])
 	if !slices.ContainsFunc(terms, func(t ast.Expr) bool { return unparenthesized(t) == e }) {
 		return slices.DeleteFunc(terms, func(t ast.Expr) bool { return t.End() > e.Pos() }), e
+	}
+	for _, ref := range s.joins {
+		if isWhere := i == len(s.joins); isWhere && ref.Join != nil && ref.Join.Type&(ast.JoinLeft|ast.JoinRight) == 0 {
+			terms = appendTerms(terms, ref.On)
+		}
 	}
 	return terms, s.conditions[i]
 }
