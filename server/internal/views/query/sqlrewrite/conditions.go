@@ -17,8 +17,10 @@ import (
 // term is one of the conditions that AND joins.
 type term struct {
 	ast.Expr
-	column      string // one from which it computes; "": none
-	isIndexed   bool   // that column
+	column      string   // one from which it computes; "": none
+	isIndexed   bool     // that column
+	operand     ast.Node // has that column, and no affinity or index that a wrapper would hide; may be nil
+	mayFail     bool
 	hasSubquery bool
 	isFixed     bool // it may select by an index, which a wrapper would prevent
 }
@@ -26,8 +28,11 @@ type term struct {
 // deferComputations has SQLite test the terms that may fail after the others, unless it does so anyway.
 func (r *rewriter) deferComputations(s *scope) {
 	var terms []term
-	for _, e := range slices.Backward(s.conditions) { // WHERE is tested before ON
-		terms = r.appendTerms(terms, e)
+	for _, condition := range slices.Backward(s.conditions) { // WHERE is tested before ON
+		for _, e := range appendTerms(nil, condition) {
+			r.excuseZero(condition, e)
+			terms = append(terms, r.termOf(e))
+		}
 	}
 	var computes, hasSubquery, isNeeded bool
 	for _, t := range terms {
@@ -38,20 +43,47 @@ func (r *rewriter) deferComputations(s *scope) {
 	for _, t := range terms {
 		if isNeeded && t.column != "" && !t.isFixed {
 			r.wrap(t.Expr, wrapper{"CASE WHEN ", " THEN 1 WHEN 0 THEN (SELECT " + t.column + ") END"})
+		} else if isNeeded && t.operand != nil {
+			r.wrap(t.operand, withSubquery(t.column))
 		}
 	}
 }
 
-func (r *rewriter) appendTerms(terms []term, e ast.Expr) []term {
-	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
-		return r.appendTerms(r.appendTerms(terms, and.X), and.Y)
+// withSubquery gives an expression a subquery that never runs.
+func withSubquery(column string) wrapper {
+	return wrapper{"CASE WHEN 0 THEN (SELECT " + column + ") ELSE ", " END"}
+}
+
+// excuseZero lets earlier terms divide by a zero that e excludes, as in 1 / (a - b) > 2 AND a - b <> 0.
+// Both compute, so they are tested in their order.
+func (r *rewriter) excuseZero(condition, e ast.Expr) {
+	text := func(e ast.Expr) string { return r.query.SQL[inner(e).Pos():inner(e).End()] }
+	test, ok := unparenthesized(e).(*ast.BinaryExpr)
+	excludesZero := ok && slices.Contains([]ast.Operator{ast.OpLt, ast.OpGt, ast.OpNe}, test.Op) && text(test.Y) == "0"
+	if !excludesZero || r.resolved[inner(test.X)] != nil || strings.Contains(text(test.X), "?") {
+		return
 	}
-	return append(terms, r.termOf(e))
+	ast.Walk(condition, func(n ast.Node) bool {
+		r.spend(1)
+		if d, ok := n.(*ast.BinaryExpr); ok && (d.Op == ast.OpDiv || d.Op == ast.OpMod) && text(d.Y) == text(test.X) {
+			r.wrap(d.Y, wrapper{"nullif(", ", 0)"})
+		}
+		_, isSubquery := n.(*ast.SelectStmt)
+		return !isSubquery && n.Pos() < e.Pos()
+	})
+}
+
+func appendTerms(terms []ast.Expr, e ast.Expr) []ast.Expr {
+	if and, ok := unparenthesized(e).(*ast.BinaryExpr); ok && and.Op == ast.OpAnd {
+		return appendTerms(appendTerms(terms, and.X), and.Y)
+	}
+	return append(terms, e)
 }
 
 func (r *rewriter) termOf(e ast.Expr) term {
 	t, computedUntil, safeUntil := term{Expr: e}, 0, 0
 	var first *source
+	var operand ast.Node // the latest
 	ast.Walk(e, func(n ast.Node) bool {
 		r.spend(stepsPerValue)
 		f := r.resolved[n]
@@ -65,9 +97,19 @@ func (r *rewriter) termOf(e ast.Expr) term {
 			} else if r.parsed[n] || r.mayFail(n) {
 				computedUntil = max(computedUntil, n.End())
 			}
+			if cast, ok := n.(*ast.CastExpr); ok {
+				operand = cast.X
+			} else if isCalculated(inner(n)) && inner(n) != inner(operand) {
+				operand = n
+			}
 			return true
-		case n.Pos() < computedUntil || f.computes || r.parsed[n] && !f.indexed:
-			t.column, t.isIndexed = r.query.SQL[n.Pos():n.End()], f.indexed
+		case n.Pos() < computedUntil || f.computes || r.parsed[n]:
+			t.column, t.isIndexed, t.operand = r.query.SQL[n.Pos():n.End()], f.indexed, nil
+			if operand != nil && n.Pos() < operand.End() {
+				t.operand = operand
+			} else if r.parsed[n] {
+				t.operand, t.isFixed = n, t.isFixed || f.indexed // for its range of days
+			}
 		case n.Pos() < safeUntil: // where it selects by no index
 		case f.indexed || f.hidden || f.source.counting != nil && f.kind != jsonKind:
 			t.isFixed = true
@@ -75,7 +117,17 @@ func (r *rewriter) termOf(e ast.Expr) term {
 		t.isFixed, first = t.isFixed || first != nil && first != f.source, f.source // a join
 		return false
 	})
+	t.mayFail = computedUntil > 0 || t.column != ""
 	return t
+}
+
+// isCalculated recognises arithmetic and calls, but for the hints that SQLite looks through.
+func isCalculated(n ast.Node) bool {
+	if f, ok := n.(*ast.FuncCall); ok {
+		return !slices.Contains([]string{"likelihood", "likely", "unlikely"}, fold(f.Name.Name))
+	}
+	e, ok := n.(*ast.BinaryExpr)
+	return ok && (exactOperators[e.Op] != "" || e.Op == ast.OpPtr2 || e.Op == ast.OpConcat)
 }
 
 var safeFunctions = strings.Fields(`coalesce concat concat_ws glob ifnull instr json_extract json_type json_valid length like lower
