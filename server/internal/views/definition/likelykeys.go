@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	unknownValue  = "\x01" // stands for a field of an item that each has not returned
+	unknownValue  = "\x01" // replaces the fields of an item that each has not returned
 	itemsTriedMax = 4096   // for one event
 )
 
