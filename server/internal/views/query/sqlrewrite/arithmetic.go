@@ -57,13 +57,13 @@ func (r *rewriter) noteBuckets(quotient, factor ast.Expr) {
 	}
 }
 
-func (r *rewriter) isWholeConstant(e ast.Expr) bool {
-	r.spend(1)
+func (s *statement) isWholeConstant(e ast.Expr) bool {
+	s.spend(1)
 	switch e := unparenthesized(e).(type) {
 	case *ast.BinaryExpr:
-		return exactOperators[e.Op] != "" && r.isWholeConstant(e.Y) && r.isWholeConstant(e.X)
+		return exactOperators[e.Op] != "" && s.isWholeConstant(e.Y) && s.isWholeConstant(e.X)
 	case *ast.BindParam:
-		return argumentValue(r.argument(e)).kind == integerKind
+		return argumentValue(s.argument(e)).kind == integerKind
 	case *ast.Literal:
 		return e.Kind == ast.LitInteger
 	}

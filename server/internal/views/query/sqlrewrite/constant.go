@@ -151,14 +151,6 @@ func literal(e *ast.Literal) value {
 	return value{kind: nullKind}
 }
 
-// argument returns nil if there is none, which binding reports.
-func (r *rewriter) argument(p *ast.BindParam) any {
-	if p.Name == "" && 1 <= p.Number && p.Number <= len(r.query.Args) {
-		return r.query.Args[p.Number-1]
-	}
-	return r.query.Named[p.Name]
-}
-
 func (r *rewriter) parameter(p *ast.BindParam) value {
 	v, known := r.arguments[p.Number]
 	if !known {

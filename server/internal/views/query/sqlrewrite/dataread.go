@@ -29,7 +29,7 @@ func (d *DataRead) Selected(q *firn.SQLQuery) (types, categories []string) {
 			var list []string // as in IN (?)
 			if l, isLiteral := e.(*ast.Literal); isLiteral {
 				list = []string{l.Value}
-			} else if text := ArgumentText((&rewriter{query: q}).argument(e.(*ast.BindParam))); !strings.HasPrefix(text, "[") || json.Unmarshal([]byte(text), &list) != nil {
+			} else if text := ArgumentText((&statement{query: q}).argument(e.(*ast.BindParam))); !strings.HasPrefix(text, "[") || json.Unmarshal([]byte(text), &list) != nil {
 				list = []string{text}
 			}
 			all = append(all, list...)

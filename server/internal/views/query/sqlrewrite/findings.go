@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/sqlc-dev/meyer/ast"
 
@@ -48,20 +47,4 @@ func (r *rewriter) refuse(at ast.Node, advice, format string, args ...any) {
 // failure makes an expression fail when it is evaluated.
 func failure(message string) wrapper {
 	return wrapper{sqlfunc.Refuse + "(", ", '" + strings.ReplaceAll(message, "'", "''") + "')"}
-}
-
-// show returns a part of the statement for a message, and a parameter with its argument.
-func (r *rewriter) show(n ast.Node) string {
-	const bytesMax = 60
-	if p, ok := n.(*ast.BindParam); ok && r.argument(p) != nil {
-		return fmt.Sprintf("%.*s (%.*q)", bytesMax, p.Raw, bytesMax, ArgumentText(r.argument(p)))
-	}
-	text := r.query.SQL[n.Pos():n.End()]
-	if end := bytesMax; len(text) > end {
-		for end > 0 && !utf8.RuneStart(text[end]) {
-			end--
-		}
-		text = text[:end] + "…"
-	}
-	return strings.Join(strings.Fields(text), " ")
 }

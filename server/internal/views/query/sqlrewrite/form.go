@@ -191,15 +191,15 @@ func (r *rewriter) compareForms(p purpose, operands []*operand) {
 	switch {
 	case !someLong || first.isTested:
 	case textColumn && (first.affinity || numbers == 1): // with which SQLite compares a number as text
-		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Text) })
+		convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Text) })
 	case someReal:
-		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Plain) })
+		convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Plain) })
 	case someKeys && !otherColumn && (len(operands) == 2 || r.rawForm(*first) == keyForm):
 		r.convertToKeys(operands)
 	case p == forEquality:
-		r.convertLong(operands, func(*operand) wrapper { return wrapper{} })
+		convertLong(operands, func(*operand) wrapper { return wrapper{} })
 	case first.rounds != unrounded && isIntegerColumn(operands[len(operands)-1]), isIntegerColumn(first) && operands[1].rounds != unrounded:
-		r.convertLong(operands, func(o *operand) wrapper {
+		convertLong(operands, func(o *operand) wrapper {
 			return wrapper{sqlfunc.Bound + "(", fmt.Sprintf(", %d)", asInteger(o.rounds == roundsUp))}
 		})
 	case first.rounds != unrounded && first.isNumber() && operands[1].isNumber():
@@ -240,7 +240,7 @@ func mayBeEmptyText(o *operand) bool {
 }
 
 // convertLong converts the operands that may be long.
-func (r *rewriter) convertLong(operands []*operand, by func(*operand) wrapper) {
+func convertLong(operands []*operand, by func(*operand) wrapper) {
 	for _, o := range operands {
 		if o.form > longForm { // a column of a subquery
 			o.add(call(sqlfunc.Value))

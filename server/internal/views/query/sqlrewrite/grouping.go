@@ -238,8 +238,8 @@ func (r *rewriter) keysOf(p *part, groups []field) (keys [][]int) {
 	return keys
 }
 
-func (r *rewriter) limitsToOne(q *ast.SelectQuery) bool {
-	return q != nil && q.Limit != nil && r.spelling(q.Limit.Count) == "1 "
+func (s *statement) limitsToOne(q *ast.SelectQuery) bool {
+	return q != nil && q.Limit != nil && s.spelling(q.Limit.Count) == "1 "
 }
 
 func (g *grouping) hasOneJoinedRow() bool {

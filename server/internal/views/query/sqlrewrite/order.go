@@ -242,9 +242,9 @@ func (r *rewriter) repeatedColumn(term ast.Expr, p *part) int {
 }
 
 // onlyColumnSpelled returns -1 unless exactly one column is spelled like an expression.
-func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
-	spelling := r.spelling(e)
-	same := func(c field) bool { return c.expr != nil && r.spelling(c.expr) == spelling }
+func (s *statement) onlyColumnSpelled(e ast.Expr, columns []field) int {
+	spelling := s.spelling(e)
+	same := func(c field) bool { return c.expr != nil && s.spelling(c.expr) == spelling }
 	i := slices.IndexFunc(columns, same)
 	if i >= 0 && slices.ContainsFunc(columns[i+1:], same) {
 		return -1

@@ -54,32 +54,6 @@ func tokensFrom(tokens []token.Token, offset int) []token.Token {
 	return tokens[i:]
 }
 
-// tokensFrom returns the tokens that begin at or after an offset. The last is EOF.
-func (r *rewriter) tokensFrom(offset int) []token.Token {
-	if r.tokens == nil {
-		r.tokens = lexer.Lex(r.query.SQL)
-	}
-	return tokensFrom(r.tokens, offset)
-}
-
-// spelling returns the same text for expressions that differ only in case, spaces, quotes,
-// parentheses around the whole, and the names of tables before columns.
-func (r *rewriter) spelling(e ast.Expr) string {
-	e = bare(e)
-	r.spend(e.End() - e.Pos())
-	var text strings.Builder
-	for tokens := r.tokensFrom(e.Pos()); tokens[0].Pos < e.End(); tokens = tokens[1:] {
-		switch word := tokens[0].Text(r.query.SQL); {
-		case tokens[0].Kind == token.DOT || tokens[1].Kind == token.DOT:
-		case tokens[0].Kind == token.STRING:
-			text.WriteString(word + " ")
-		default:
-			text.WriteString(fold(strings.Trim(word, "\"`[]")) + " ")
-		}
-	}
-	return text.String()
-}
-
 // bare returns an expression without the parentheses and collations around it.
 func bare(e ast.Expr) ast.Expr {
 	for {

@@ -16,12 +16,10 @@
 package sqlrewrite
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/sqlc-dev/meyer/ast"
-	"github.com/sqlc-dev/meyer/token"
 
 	"github.com/firndb/firn"
 )
@@ -97,12 +95,12 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	if err != nil {
 		return nil, err
 	}
-	r := &rewriter{steps: stepsBase + stepsPerByte*len(q.SQL), numericExtremes: map[*ast.FuncCall]bool{}}
+	r := &rewriter{statement: &statement{query: q, steps: stepsBase + stepsPerByte*len(q.SQL)}, numericExtremes: map[*ast.FuncCall]bool{}}
 	var answer relation
 	for known := -1; known < len(r.numericExtremes); {
 		known = len(r.numericExtremes)
 		r = &rewriter{
-			query: q, tables: tables, steps: r.steps, numericExtremes: r.numericExtremes,
+			statement: r.statement, tables: tables, numericExtremes: r.numericExtremes,
 			resolved: map[ast.Node]*field{}, arguments: map[int]value{}, extractions: map[extractionAt]*extraction{},
 			parsed: map[ast.Node]bool{}, truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
 			safe: map[ast.Node]bool{}, bucketed: map[ast.Expr]bool{}, tested: map[ast.Expr]bool{},
@@ -135,7 +133,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 
 // rewriter walks the tree once, but for recursive tables of WITH. [Rewrite] may need several.
 type rewriter struct {
-	query  *firn.SQLQuery
+	*statement
 	tables func(string) *Table
 
 	findings
@@ -147,9 +145,6 @@ type rewriter struct {
 	tested    map[ast.Expr]bool   // the conditions, and the operands of their ANDs and ORs
 	moves     moves
 	dataReads []DataRead
-	tokens    []token.Token // nil until they are needed
-	steps     int           // that are left
-	depth     int
 
 	alternatives  int // how many ORs and CASEs are around the expression that is walked
 	subqueryAt    int // the offset of the latest SELECT that was walked or added
@@ -164,27 +159,3 @@ type rewriter struct {
 
 	numericExtremes map[*ast.FuncCall]bool // see [rewriter.usedAsNumber]
 }
-
-// A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.
-// Stars and nested recursion could make it exponential. A step takes some nanoseconds.
-const (
-	stepsBase     = 2_000_000
-	stepsPerByte  = 200
-	stepsPerValue = 20
-	depthMax      = 3000 // above SQLite's own limits
-)
-
-var errTooComplex = errors.New("it is too complex")
-
-func (r *rewriter) spend(steps int) {
-	if r.steps -= steps; r.steps < 0 || r.depth > depthMax {
-		panic(errTooComplex)
-	}
-}
-
-func (r *rewriter) enter() {
-	r.depth++
-	r.spend(stepsPerValue)
-}
-
-func (r *rewriter) leave() { r.depth-- }
