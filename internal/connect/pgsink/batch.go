@@ -80,7 +80,7 @@ func (b *batch) findRefused(ctx context.Context, db *database) (err error) {
 			return err
 		}
 		if end-from == 1 {
-			return valueError{firn.Errorf(firn.ErrProgram, "PostgreSQL cannot store %s of the row with _position %v as %s (SQLSTATE %s), such as a NUL character or a huge number; "+
+			return valueError{from, column, firn.Errorf(firn.ErrProgram, "PostgreSQL cannot store %s of the row with _position %v as %s (SQLSTATE %s), such as a NUL character or a huge number; "+
 				"nothing is lost: append a correction, or change the view's rule", quoted(c.name), b.values[len(b.values)-2][from], c.typ, stateOf(err))}
 		}
 		if err := search(column, from, (from+end)/2); err != nil {

@@ -4,17 +4,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/wire"
 )
 
 // A value that PostgreSQL cannot store stops the sink as a failed row does. Only PostgreSQL knows
 // whether it was corrected, so the sink alternates between writing erasures and trying the page again.
 
 // valueError names such a value.
-type valueError struct{ error }
+type valueError struct {
+	row, column int // in its page
+	error
+}
 
 func (e valueError) Unwrap() error { return e.error }
 
@@ -34,7 +39,7 @@ func (s *sink) writeErasures(ctx context.Context, refused valueError) error {
 		// After the checkpoint of a stopped feed, the next try would read all rows again.
 		if page.Stopped = refused.Error(); page.IsEmpty() && s.stored.checkpoint != "" {
 			s.count(&page)
-		} else if err := s.write(ctx, &page); errors.Is(err, firn.ErrProgram) {
+		} else if err := s.writeWithoutRefused(ctx, &page); errors.Is(err, firn.ErrProgram) {
 			return fmt.Errorf("%w, and start the sink again; until then, %s gets no erasures", refused, s.table)
 		} else if err != nil {
 			return err
@@ -49,4 +54,21 @@ func (s *sink) writeErasures(ctx context.Context, refused valueError) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// writeWithoutRefused lets no value hold up an erasure. A view that does not keep its past sends its
+// present rows, and so the value itself.
+func (s *sink) writeWithoutRefused(ctx context.Context, page *wire.FeedPage) error {
+	for {
+		err := s.write(ctx, page)
+		refused, ok := errors.AsType[valueError](err)
+		switch {
+		case !ok:
+			return err
+		case refused.column == 0: // the table has never had such a key
+			page.Rows = slices.Delete(page.Rows, refused.row, refused.row+1)
+		default:
+			page.Rows[refused.row][refused.column] = nil
+		}
+	}
 }

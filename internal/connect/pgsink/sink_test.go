@@ -241,6 +241,23 @@ func TestStopsBeforeAValueThatPostgresRefuses(t *testing.T) {
 	}
 }
 
+func TestRefusedValuesHoldUpNoErasureWithoutHistory(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.define("{view: notes, category: note, key: $event.data.k // $event.stream, history: false, columns: {text: text, n: integer}}")
+	w.fill(3, "a")
+	w.catchUp().Want(t, 0)
+	w.set("note-1", `{"text": "a\u0000"}`)
+	w.set("note-3", `{"k": "\u0000"}`)
+	must(w.db.Erase(t.Context(), firn.EraseRequest{Stream: "note-2", Purge: true}))
+	w.catchUp().Want(t, 1, "cannot store")
+	w.want("SELECT _key, text, n FROM notes ORDER BY 1", "note-0|a|0\nnote-1||1")
+	w.set("note-1", `{"text": "b"}`)
+	w.firn("delete", "note-3", "--yes").Want(t, 0)
+	w.catchUp().Want(t, 0)
+	w.awaitEqual()
+}
+
 func TestStopsWhileItStages(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1)

@@ -39,7 +39,7 @@ func TestLaterTermsProtectComputations(t *testing.T) {
 		"events WHERE data->>'day' < time AND pg_input_is_valid(data->>'day', 'timestamp')":         1,
 		"events WHERE position < CAST(data->>'price' AS integer) AND data->>'org' = 'ann'":          2,
 		"events WHERE data->>'amount' / (data->>'q') > 1 AND data->>'q' > 0":                        1,
-		"orders WHERE n / (id - 2) > 1 AND id - 2 <> 0":                                             1,
+		"orders WHERE n / (id - 2) > 1 AND id-2 <> 0":                                               1,
 		"orders WHERE amount > n / q AND q <> 0":                                                    1,
 		"orders WHERE amount BETWEEN 0 AND n / q AND q <> 0":                                        1,
 		"orders WHERE (amount = 1.5 OR n / q > 2) AND q <> 0":                                       2,

@@ -61,7 +61,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.asJSONText(e.X, x.value)
 		return value{kind: blobKind}
 	case firn.RealColumn:
-		x.extreme = nil // as in PostgreSQL, a cast applies to the greatest text
+		x.extreme = "" // as in PostgreSQL, a cast applies to the greatest text
 		r.wantReal(x)
 		return value{kind: realKind, affinity: true, float: true}
 	}

@@ -57,7 +57,9 @@ func withSubquery(column string) wrapper {
 // excuseZero lets earlier terms divide by a zero that e excludes, as in 1 / (a - b) > 2 AND a - b <> 0.
 // Both compute, so they are tested in their order.
 func (r *rewriter) excuseZero(condition, e ast.Expr) {
-	text := func(e ast.Expr) string { return r.query.SQL[inner(e).Pos():inner(e).End()] }
+	text := func(e ast.Expr) string {
+		return strings.Join(strings.Fields(r.query.SQL[inner(e).Pos():inner(e).End()]), "")
+	}
 	test, ok := unparenthesized(e).(*ast.BinaryExpr)
 	excludesZero := ok && slices.Contains([]ast.Operator{ast.OpLt, ast.OpGt, ast.OpNe}, test.Op) && text(test.Y) == "0"
 	if !excludesZero || r.resolved[inner(test.X)] != nil || strings.Contains(text(test.X), "?") {

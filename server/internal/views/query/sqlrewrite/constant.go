@@ -67,7 +67,8 @@ func (c content) when(condition bool) content {
 	return 0
 }
 
-var likeTime = regexp.MustCompile(`^\d{4}-\d\d?-\d[-+:.\dTZ ]*$`)
+// likeTime leaves out '0000-00-00' and '9999-99-99', which are meant to sort first and last.
+var likeTime = regexp.MustCompile(`^[12]\d{3}-\d\d?-\d[-+:.\dTZ ]*$`)
 
 func textConstant(text string) value {
 	const digits, month = "0123456789", len("2006-01")

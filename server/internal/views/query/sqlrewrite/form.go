@@ -113,9 +113,9 @@ func (r *rewriter) sortColumn(c *field, v value) {
 
 // extreme prepares min or max, and returns its value.
 func (r *rewriter) extreme(f *ast.FuncCall, args []operand) value {
-	v := anyOf(args)
+	v, name := anyOf(args), r.nameOfCall(f)
 	switch {
-	case r.numericExtremes[f]:
+	case r.numericExtremes[name]:
 		r.usedAsNumber(args...)
 		for i := range args {
 			if args[i].kind == jsonKind {
@@ -133,16 +133,28 @@ func (r *rewriter) extreme(f *ast.FuncCall, args []operand) value {
 		v = anyOf(args)
 	}
 	if v.form = r.extremeForm(args); v.mayBeText() {
-		v.extreme = f
+		v.extreme = name
 	}
 	return r.read(f, v)
+}
+
+// nameOfCall is the same for equal calls on the same tables, which must have the same result.
+func (r *rewriter) nameOfCall(f *ast.FuncCall) string {
+	name := []byte(r.spelling(f))
+	ast.Walk(f, func(n ast.Node) bool {
+		if column := r.resolved[n]; column != nil && column.source != nil {
+			name = fmt.Appendf(name, "%p", column.source.ref)
+		}
+		return true
+	})
+	return string(name)
 }
 
 // usedAsNumber has the min or max that gives a value compare numbers, so that '100' is above '9'. The
 // call has been walked by now, so [Rewrite] starts again.
 func (r *rewriter) usedAsNumber(operands ...operand) {
 	for _, o := range operands {
-		if o.extreme != nil {
+		if o.extreme != "" {
 			r.numericExtremes[o.extreme] = true
 		}
 	}

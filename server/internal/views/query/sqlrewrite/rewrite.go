@@ -95,7 +95,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	if err != nil {
 		return nil, err
 	}
-	r := &rewriter{statement: &statement{query: q, steps: stepsBase + stepsPerByte*len(q.SQL)}, numericExtremes: map[*ast.FuncCall]bool{}}
+	r := &rewriter{statement: &statement{query: q, steps: stepsBase + stepsPerByte*len(q.SQL)}, numericExtremes: map[string]bool{}}
 	var answer relation
 	for known := -1; known < len(r.numericExtremes); {
 		known = len(r.numericExtremes)
@@ -157,5 +157,5 @@ type rewriter struct {
 	readings      map[ast.Node]*reading
 	extractions   map[extractionAt]*extraction
 
-	numericExtremes map[*ast.FuncCall]bool // see [rewriter.usedAsNumber]
+	numericExtremes map[string]bool // see [rewriter.usedAsNumber]
 }

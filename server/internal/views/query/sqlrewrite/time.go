@@ -216,10 +216,11 @@ func (r *rewriter) checkDifference(p purpose, difference ast.Node, v, other valu
 // choice returns the value of a coalesce or a CASE. Beside a time it accepts 'never', but no impossible date.
 func (r *rewriter) choice(results []operand) value {
 	v := anyOf(results)
-	if slices.ContainsFunc(results, func(o operand) bool { return o.kind > booleanKind }) { // as in coalesce(max(amount), 0)
-		r.usedAsNumber(results...)
-	}
+	hasNumber := slices.ContainsFunc(results, func(o operand) bool { return o.kind > booleanKind })
 	for _, o := range results {
+		if hasNumber && o.kind == dynamicKind { // as in coalesce(max(data->>'amount'), 0)
+			r.usedAsNumber(o)
+		}
 		if v.kind == timeKind && o.constant && o.is(isLikeTime) && o.layout == noLayout {
 			r.refuse(o.node, "write a time like '2026-03-01' or '2026-03-01T14:30:00Z'", "%s is not a valid time", r.show(o.node))
 		}

@@ -86,8 +86,8 @@ type value struct {
 	constant  bool // a literal or a parameter
 	content   content
 	parameter *ast.BindParam
-	origin    *TableColumn  // whose values it has
-	extreme   *ast.FuncCall // a min or max that has chosen it in the order of texts
+	origin    *TableColumn // whose values it has
+	extreme   string       // names a min or max that has chosen it in the order of texts
 
 	labels       bool        // it is one of several constants that are labels
 	extracted    *extraction // that reads it from JSON
