@@ -20,8 +20,14 @@ import (
 	"github.com/firndb/firn/internal/typegen"
 )
 
+// moduleFile is the file that firn types writes.
+type moduleFile struct {
+	path       string
+	isPydantic bool
+}
+
 func newTypesCommand(c *console) *cobra.Command {
-	var out string
+	var out moduleFile
 	var check bool
 	cmd := &cobra.Command{
 		Use:        "types DIR --out FILE",
@@ -38,10 +44,10 @@ the command has not written is never replaced.
 The exit status is 1 if --check finds the file out of date, and 2 if a definition or a
 query is invalid. See firn docs guides/types.`,
 		Example: `  firn types definitions --out src/firn.gen.ts
-  firn types definitions --out firn_types.py --check`,
+  firn types definitions --out firn_types.py --pydantic --check`,
 		Args: cmdline.Args("DIR"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			if out == "" {
+			if out.path == "" {
 				return usage("--out is required; name a file that ends in .ts or .py")
 			}
 			return c.local(cmd, func(s *session) error {
@@ -52,44 +58,45 @@ query is invalid. See firn docs guides/types.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "the `FILE` to write, which ends in .ts or .py")
+	cmd.Flags().StringVar(&out.path, "out", "", "the `FILE` to write, which ends in .ts or .py")
+	cmd.Flags().BoolVar(&out.isPydantic, "pydantic", false, "write Pydantic models with the schemas' bounds, instead of dataclasses")
 	cmd.Flags().BoolVar(&check, "check", false, "write nothing, and fail if the file is out of date")
 	return cmd
 }
 
 // writeTypes leaves a file alone that is up to date, so that no watcher of it restarts.
-func (c *console) writeTypes(ctx context.Context, dir, out string) error {
+func (c *console) writeTypes(ctx context.Context, dir string, out moduleFile) error {
 	module, old, err := c.generateTypes(ctx, dir, out)
 	if err != nil || bytes.Equal(module, old) {
 		return err
 	}
 	if firstLine, _, _ := bytes.Cut(old, []byte("\n")); len(bytes.TrimSpace(old)) > 0 && !bytes.Contains(firstLine, []byte(typegen.Marker)) {
-		return usage("%s was not written by firn types; choose another file, or remove it first", out)
+		return usage("%s was not written by firn types; choose another file, or remove it first", out.path)
 	}
-	if err := os.MkdirAll(filepath.Dir(out), 0o777); err != nil {
+	if err := os.MkdirAll(filepath.Dir(out.path), 0o777); err != nil {
 		return err
 	}
-	if err := os.WriteFile(out, module, 0o666); err != nil {
+	if err := os.WriteFile(out.path, module, 0o666); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(c.err, "wrote", escape.Line(out))
+	_, err = fmt.Fprintln(c.err, "wrote", escape.Line(out.path))
 	return err
 }
 
-func (c *console) checkTypes(ctx context.Context, dir, out string) error {
+func (c *console) checkTypes(ctx context.Context, dir string, out moduleFile) error {
 	module, old, err := c.generateTypes(ctx, dir, out)
 	switch {
 	case err != nil || bytes.Equal(module, old):
 		return err
 	case old == nil:
-		return fmt.Errorf("%s does not exist; run the command without --check", out)
+		return fmt.Errorf("%s does not exist; run the command without --check", out.path)
 	}
-	return fmt.Errorf("%s is out of date; run the command without --check", out)
+	return fmt.Errorf("%s is out of date; run the command without --check", out.path)
 }
 
 // generateTypes also returns what the file has, apart from what differs between checkouts; nil if there is none.
-func (c *console) generateTypes(ctx context.Context, dir, out string) (module, old []byte, _ error) {
-	generate, err := generatorFor(out)
+func (c *console) generateTypes(ctx context.Context, dir string, out moduleFile) (module, old []byte, _ error) {
+	generate, err := out.generator()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -100,7 +107,7 @@ func (c *console) generateTypes(ctx context.Context, dir, out string) (module, o
 	for _, note := range m.Notes {
 		fmt.Fprintln(c.err, "firn:", escape.Line(note))
 	}
-	old, err = os.ReadFile(out)
+	old, err = os.ReadFile(out.path)
 	if errors.Is(err, os.ErrNotExist) {
 		return generate(m), nil, nil
 	}
@@ -110,18 +117,22 @@ func (c *console) generateTypes(ctx context.Context, dir, out string) (module, o
 	return generate(m), deploy.PlainText(old), nil
 }
 
-func generatorFor(out string) (func(*typegen.Module) []byte, error) {
-	switch name := strings.ToLower(filepath.Base(out)); {
-	case name == "firn.py":
-		return nil, usage("%s would hide the package firn; choose another name, such as firn_types.py", out)
+func (out moduleFile) generator() (func(*typegen.Module) []byte, error) {
+	switch name := strings.ToLower(filepath.Base(out.path)); {
+	case name == "firn.py" || name == "pydantic.py":
+		return nil, usage("%s would hide the package %s; choose another name, such as firn_types.py", out.path, strings.TrimSuffix(name, ".py"))
 	case strings.HasSuffix(name, ".d.ts"):
-		return nil, usage("%s can have no code, but the module has; choose a name that ends in .ts only", out)
+		return nil, usage("%s can have no code, but the module has; choose a name that ends in .ts only", out.path)
+	case strings.HasSuffix(name, ".py") && out.isPydantic:
+		return (*typegen.Module).Pydantic, nil
+	case out.isPydantic:
+		return nil, usage("--pydantic is for Python, but the module is %q; name a file that ends in .py", out.path)
 	case strings.HasSuffix(name, ".py"):
 		return (*typegen.Module).Python, nil
 	case strings.HasSuffix(name, ".ts") || strings.HasSuffix(name, ".mts"):
 		return (*typegen.Module).TypeScript, nil
 	}
-	return nil, usage("cannot tell the language of %s; use a name that ends in .ts for TypeScript, or in .py for Python", out)
+	return nil, usage("cannot tell the language of %s; use a name that ends in .ts for TypeScript, or in .py for Python", out.path)
 }
 
 func (c *console) loadModule(ctx context.Context, path string) (*typegen.Module, error) {

@@ -32,7 +32,7 @@ type upOptions struct {
 	temp  bool
 	apply string // the definitions; "": none
 	watch bool
-	types string // the module to generate; "": none
+	types moduleFile // without a path: none
 
 	accepted    deploy.Acceptance
 	stopOnEOF   bool
@@ -135,7 +135,8 @@ the test is killed.`,
 	flags.AddDirectory(f, &o.apply, "apply", "", "deploy the definitions in this directory at the start, like firn apply")
 	addAccept(f, &o.accepted)
 	f.BoolVar(&o.watch, "watch", false, "with --apply: deploy again whenever a file is saved")
-	f.StringVar(&o.types, "types", "", "with --apply: also write the generated types to this .ts or .py file, like firn types")
+	f.StringVar(&o.types.path, "types", "", "with --apply: also write the generated types to this .ts or .py file, like firn types")
+	f.BoolVar(&o.types.isPydantic, "pydantic", false, "with --types: write Pydantic models instead of dataclasses")
 	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, such as a pipe from a parent process that has ended")
 	f.BoolVar(&o.testClock, "test-clock", false, "let firn clock advance move the time forward; requires --temp, and excludes --bucket and --from")
 	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
@@ -160,7 +161,7 @@ func (o *upOptions) check(dirGiven bool) error {
 		return usage("--accept requires --apply")
 	case o.watch && o.apply == "":
 		return usage("--watch requires --apply, the directory of definitions to watch")
-	case o.types != "" && o.apply == "":
+	case o.types != moduleFile{} && o.apply == "":
 		return usage("--types requires --apply, the directory of definitions; without a cluster, use firn types")
 	}
 	return nil

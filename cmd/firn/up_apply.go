@@ -36,7 +36,7 @@ func (o *upOptions) checkApply() error {
 	if o.apply == "" {
 		return nil
 	}
-	if _, err := generatorFor(o.types); err != nil && o.types != "" {
+	if _, err := o.types.generator(); err != nil && o.types != (moduleFile{}) {
 		return err
 	}
 	definitions, err := os.Stat(o.apply)
@@ -140,14 +140,14 @@ func (d *upDeployer) load(c *console, o *applyOptions) (*deploy.Set, error) {
 
 // writeTypes lets a watch continue after an error, so that a broken query keeps no definition from being deployed.
 func (d *upDeployer) writeTypes(ctx context.Context, c *console) error {
-	if d.options.types == "" {
+	if d.options.types.path == "" {
 		return nil
 	}
 	err := c.writeTypes(ctx, d.options.apply, d.options.types)
 	if err == nil || d.watcher == nil || ctx.Err() != nil {
 		return err
 	}
-	fmt.Fprintf(c.err, "firn: %s was not updated: %s\n", d.options.types, errorText(err))
+	fmt.Fprintf(c.err, "firn: %s was not updated: %s\n", d.options.types.path, errorText(err))
 	return nil
 }
 

@@ -15,10 +15,12 @@ func (r *reducer) intersect(a, b *Type) *Type {
 	switch {
 	case !r.spend(1):
 		return Of(Unknown)
-	case a.Kind == Unknown:
-		return b
-	case b.Kind == Unknown || a == b:
+	case a == b:
 		return a
+	case a.Kind == Unknown:
+		return r.mention(r.bounded(b, a.Bounds), a.mentions...)
+	case b.Kind == Unknown:
+		return r.intersect(b, a)
 	case a.Kind == Union || b.Kind == Union:
 		if !r.spend(len(a.Alternatives()) * len(b.Alternatives())) {
 			return Of(Unknown)
@@ -30,10 +32,15 @@ func (r *reducer) intersect(a, b *Type) *Type {
 			}
 		}
 		return r.union(options...)
+	case a.IsTypeless && b.Kind != Object:
+		return b
+	case b.IsTypeless && a.Kind != Object:
+		return a
 	case a.Kind != b.Kind && (!a.isNumeric() || !b.isNumeric()):
 		return Of(Never)
 	}
 	t := &Type{Kind: min(a.Kind, b.Kind), Format: cmp.Or(a.Format, b.Format), Description: cmp.Or(a.Description, b.Description)}
+	t.Bounds = a.Bounds.and(b.Bounds)
 	switch t.Kind {
 	case Array:
 		t.Items = r.intersect(a.Items, b.Items)
@@ -72,7 +79,7 @@ func setOf(names []string) map[string]bool {
 }
 
 func (r *reducer) intersectFields(t, a, b *Type) *Type {
-	t.Others = r.intersect(a.Others, b.Others)
+	t.Others, t.HasOthers, t.IsTypeless = r.intersect(a.Others, b.Others), a.HasOthers || b.HasOthers, a.IsTypeless && b.IsTypeless
 	var names []string
 	pairs := map[string]*[2]Field{}
 	for side, object := range []*Type{a, b} {
@@ -81,19 +88,24 @@ func (r *reducer) intersectFields(t, a, b *Type) *Type {
 				return Of(Unknown)
 			}
 			if pairs[f.Name] == nil {
-				names, pairs[f.Name] = append(names, f.Name), &[2]Field{{Type: a.Others}, {Type: b.Others}}
+				names, pairs[f.Name] = append(names, f.Name), &[2]Field{{Type: a.Others, IsMentioned: true}, {Type: b.Others, IsMentioned: true}}
 			}
 			pairs[f.Name][side] = f
 		}
 	}
 	for _, name := range names {
 		x, y := pairs[name][0], pairs[name][1]
-		f := Field{Name: name, Description: cmp.Or(x.Description, y.Description), Type: r.intersect(x.Type, y.Type), Required: x.Required || y.Required}
-		if f.Type.Kind == Never && f.Required {
-			return Of(Never)
+		f := Field{
+			Name: name, Description: cmp.Or(x.Description, y.Description), Type: r.intersect(x.Type, y.Type),
+			Required: x.Required || y.Required, IsMentioned: x.IsMentioned && y.IsMentioned,
 		}
-		if f.Type.Kind != Never {
+		switch {
+		case f.Type.Kind != Never:
 			t.Fields = append(t.Fields, f)
+		case f.Required && t.IsTypeless:
+			return Of(Unknown)
+		case f.Required:
+			return Of(Never)
 		}
 	}
 	return t

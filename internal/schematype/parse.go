@@ -8,7 +8,6 @@ import (
 	"math/big"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +32,7 @@ func Parse(text []byte) (*Type, error) {
 	c := jsonschema.NewCompiler()
 	c.DefaultDraft(jsonschema.Draft2020)
 	c.UseLoader(jsonschema.SchemeURLLoader{})
-	c.UseRegexpEngine(func(string) (jsonschema.Regexp, error) { return new(regexp.Regexp), nil }) // no pattern is run
+	c.UseRegexpEngine(func(text string) (jsonschema.Regexp, error) { return newPattern(text), nil })
 	if err := c.AddResource(name, document); err != nil {
 		return nil, err
 	}
@@ -45,7 +44,7 @@ func Parse(text []byte) (*Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reducer{order: map[string]int{}, formats: map[string]string{}, targets: map[*jsonschema.Schema]*Type{schema: Of(Unknown)}, stepsLeft: stepsMax}
+	r := &reducer{order: map[string]int{}, formats: map[string]string{}, targets: map[*jsonschema.Schema]*Type{schema: mentioning(anyField)}, stepsLeft: stepsMax}
 	r.index(&root, "")
 	return r.result(r.reduce(schema)), nil
 }
@@ -58,6 +57,7 @@ type reducer struct {
 
 	targets   map[*jsonschema.Schema]*Type // of references; Unknown while one is being reduced
 	stepsLeft int
+	hasAnyOf  bool // so far; a value may then have the fields of several options of a union
 }
 
 func (r *reducer) index(v *rawjson.Value, pointer string) {
@@ -102,13 +102,17 @@ func (r *reducer) reduce(s *jsonschema.Schema) *Type {
 	for _, part := range s.AllOf {
 		t = r.intersect(t, r.reduce(part))
 	}
+	r.hasAnyOf = r.hasAnyOf || len(s.AnyOf) > 1
 	for _, choices := range [][]*jsonschema.Schema{s.AnyOf, s.OneOf} {
 		if len(choices) > 0 {
 			t = r.intersect(t, r.union(r.reduceAll(choices)...))
 		}
 	}
-	if s.UnevaluatedProperties != nil && s.UnevaluatedProperties.Bool != nil && !*s.UnevaluatedProperties.Bool {
-		t = r.closed(t, s)
+	t = r.mention(t, r.conditions(s)...)
+	if rest := r.reduce(s.UnevaluatedProperties); rest.Kind == Never {
+		t = r.closed(t)
+	} else if s.UnevaluatedProperties != nil {
+		t = r.mention(t, &Type{Kind: Object, Others: rest, HasOthers: true})
 	}
 	return t
 }
@@ -120,29 +124,9 @@ func (r *reducer) reduceAll(schemas []*jsonschema.Schema) (types []*Type) {
 	return types
 }
 
-// closed applies unevaluatedProperties: false, where it is certain which fields are evaluated.
-func (r *reducer) closed(t *Type, s *jsonschema.Schema) *Type {
-	if t.Kind != Object || t.Others.Kind != Unknown || r.mayEvaluateOthers(s, map[*jsonschema.Schema]bool{}) {
-		return t
-	}
-	return &Type{Kind: Object, Description: t.Description, Fields: t.Fields, Others: Of(Never)}
-}
-
-func (r *reducer) mayEvaluateOthers(s *jsonschema.Schema, seen map[*jsonschema.Schema]bool) bool {
-	if s == nil || seen[s] {
-		return false
-	}
-	isPart := len(seen) > 0
-	seen[s] = true
-	hasConditions := s.If != nil || len(s.AnyOf)+len(s.OneOf)+len(s.DependentSchemas)+len(s.Dependencies) > 0
-	allowsOthers := s.AdditionalProperties != nil || len(s.PatternProperties) > 0 || isPart && s.UnevaluatedProperties != nil
-	return hasConditions || !r.spend(1+len(s.AllOf)) || allowsOthers ||
-		slices.ContainsFunc(append(slices.Clip(s.AllOf), s.Ref), func(part *jsonschema.Schema) bool { return r.mayEvaluateOthers(part, seen) })
-}
-
 func (r *reducer) target(s *jsonschema.Schema) *Type {
 	if r.targets[s] == nil {
-		r.targets[s] = Of(Unknown)
+		r.targets[s] = mentioning(anyField)
 		named := *r.reduce(s)
 		named.Name = cmp.Or(named.Name, path.Base(pointerOf(s)))
 		r.targets[s] = &named
@@ -154,20 +138,25 @@ var kinds = map[string]Kind{"null": Null, "boolean": Boolean, "integer": Integer
 
 // own returns what a schema says without its references and combinations.
 func (r *reducer) own(s *jsonschema.Schema) *Type {
-	var names []string
+	var t *Type
 	switch {
 	case s.Types != nil:
-		names = s.Types.ToStrings()
-	case len(s.Properties) > 0:
-		names = []string{"object"}
-	}
-	var options []*Type
-	for _, name := range names {
-		options = append(options, r.ofKind(s, kinds[name]))
-	}
-	t := Of(Unknown)
-	if options != nil {
+		var options []*Type
+		for _, name := range s.Types.ToStrings() {
+			options = append(options, r.ofKind(s, kinds[name]))
+		}
 		t = r.union(options...)
+	case len(s.Properties) > 0:
+		t = r.ofKind(s, Object)
+		t.IsTypeless = true
+	default:
+		t = &Type{Bounds: boundsOf(s)}
+		if object := r.ofKind(s, Object); object.Fields != nil || object.HasOthers {
+			t.mentions = append(t.mentions, object)
+		}
+		if array := r.ofKind(s, Array); !array.Items.saysNothing() {
+			t.mentions = append(t.mentions, array)
+		}
 	}
 	if s.Const != nil {
 		t = r.intersect(t, ofValue(*s.Const))
@@ -196,64 +185,82 @@ func ofValue(value any) *Type {
 		}
 		return Of(Number)
 	}
-	return Of(Unknown)
+	return mentioning(anyField)
 }
 
 func (r *reducer) ofKind(s *jsonschema.Schema, kind Kind) *Type {
 	t := Of(kind)
-	t.Description, t.Format = s.Description, r.formats[pointerOf(s)]
-	switch items, isOneSchema := s.Items.(*jsonschema.Schema); {
-	case kind == Object:
-		t.Fields, t.Others = r.fields(s), r.others(s)
-	case kind == Array && isOneSchema:
-		t.Items = r.reduce(items)
-	case kind == Array && s.PrefixItems == nil:
-		t.Items = r.reduce(s.Items2020)
+	t.Description, t.Format, t.Bounds = s.Description, r.formats[pointerOf(s)], boundsOf(s)
+	switch kind {
+	case Object:
+		allowsOthers := s.AdditionalProperties != nil && s.AdditionalProperties != false
+		t.HasOthers = allowsOthers || len(s.PatternProperties) > 0 || s.PropertyNames != nil || s.MinProperties != nil
+		t.Fields, t.Others = r.fields(s)
+	case Array:
+		t.Items = r.mention(r.items(s), r.reduce(s.Contains), r.reduce(s.UnevaluatedItems))
+	default:
 	}
 	return t
+}
+
+// items returns Unknown for a tuple.
+func (r *reducer) items(s *jsonschema.Schema) *Type {
+	switch items := s.Items.(type) {
+	case *jsonschema.Schema:
+		return r.reduce(items)
+	case []*jsonschema.Schema:
+		rest, _ := s.AdditionalItems.(*jsonschema.Schema)
+		return mentioning(append(r.reduceAll(items), r.reduce(rest))...)
+	}
+	if s.PrefixItems != nil {
+		return mentioning(append(r.reduceAll(s.PrefixItems), r.reduce(s.Items2020))...)
+	}
+	return r.reduce(s.Items2020)
 }
 
 func (r *reducer) inOrder(a, b *jsonschema.Schema) int {
 	return r.order[pointerOf(a)] - r.order[pointerOf(b)]
 }
 
-func (r *reducer) others(s *jsonschema.Schema) *Type {
-	others := Of(Unknown)
-	switch additional := s.AdditionalProperties.(type) {
-	case *jsonschema.Schema:
-		others = r.reduce(additional)
-	case bool:
-		if !additional {
-			others = Of(Never)
-		}
+// fields also returns the type of all other fields.
+func (r *reducer) fields(s *jsonschema.Schema) (all []Field, others *Type) {
+	additional, _ := s.AdditionalProperties.(*jsonschema.Schema)
+	if others = r.reduce(additional); s.AdditionalProperties == false {
+		others = Of(Never)
 	}
-	return r.union(append(r.reduceAll(slices.SortedFunc(maps.Values(s.PatternProperties), r.inOrder)), others)...)
-}
-
-func (r *reducer) fields(s *jsonschema.Schema) (all []Field) {
+	patterns := slices.SortedFunc(maps.Keys(s.PatternProperties), func(a, b jsonschema.Regexp) int {
+		return r.inOrder(s.PatternProperties[a], s.PatternProperties[b])
+	})
+	var patternTypes []*Type
+	for _, pattern := range patterns {
+		patternTypes = append(patternTypes, r.reduce(s.PatternProperties[pattern]))
+	}
+	others = r.union(append(slices.Clip(patternTypes), others)...)
 	if !r.spendOn(s.Required...) {
-		return nil
+		return nil, others
 	}
-	required, added := setOf(s.Required), map[string]bool{}
+	required := setOf(s.Required)
 	for _, name := range r.propertiesOf(s) {
-		property := s.Properties[name]
-		if t := r.reduce(property); t.Kind != Never {
-			all = append(all, Field{Name: name, Description: property.Description, Type: t, Required: required[name]})
+		t := r.reduce(s.Properties[name])
+		for i, pattern := range patterns {
+			if r.spend(1+len(name)*len(pattern.String())/64) && pattern.MatchString(name) {
+				t = r.intersect(t, patternTypes[i])
+			}
+		}
+		if t.Kind != Never {
+			all = append(all, Field{Name: name, Description: s.Properties[name].Description, Type: t, Required: required[name]})
 		}
 	}
-	// A schema also names a field by requiring it, or under a condition.
-	named := slices.Concat(s.Required, r.propertiesOf(s.If), r.propertiesOf(s.Then), r.propertiesOf(s.Else))
-	for _, name := range named {
-		if s.Properties[name] == nil && s.AdditionalProperties != false && !added[name] {
-			added[name] = true
-			all = append(all, Field{Name: name, Type: Of(Unknown), Required: required[name]})
+	for _, name := range s.Required {
+		if s.Properties[name] == nil && others.Kind != Never {
+			all = append(all, Field{Name: name, Type: others, Required: true, IsMentioned: true})
 		}
 	}
-	return all
+	return all, others
 }
 
 func (r *reducer) propertiesOf(s *jsonschema.Schema) []string {
-	if s == nil || !r.spend(len(s.Properties)) {
+	if !r.spend(len(s.Properties)) {
 		return nil
 	}
 	return slices.SortedFunc(maps.Keys(s.Properties), func(a, b string) int {

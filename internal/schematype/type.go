@@ -1,7 +1,7 @@
 // Package schematype reduces a JSON Schema to a type, as a programming language has it.
 //
-// A type has every value that its schema accepts, and may have more: it keeps no bounds, patterns or
-// conditions. One exception follows common use: a schema with properties and no type is an object.
+// A type has every value that its schema accepts, and may have more: it keeps no conditions. Its objects
+// have every field that the schema names for them, also under a condition.
 package schematype
 
 import (
@@ -33,12 +33,20 @@ type Type struct {
 	Name        string // of the target of a $ref
 	Description string
 	Format      string
+	Bounds      Bounds
 
 	Values  []string // of a String, if only these are allowed
 	Items   *Type    // of an Array
 	Fields  []Field  // of an Object, in the order of the schema
 	Others  *Type    // of an Object's other fields: Never if it is closed, Unknown if it is open
 	Options []*Type  // of a Union: two or more, and none is Unknown, Never or a Union
+
+	// An Object's schema says something about its other fields, so a reader must keep them.
+	HasOthers bool
+	// An Object's schema has properties and no type. It is meant as an object, but accepts all other values too.
+	IsTypeless bool
+
+	mentions []*Type // of an Unknown: they name fields for the objects that it is intersected with
 }
 
 // Field is a declared field of an object.
@@ -47,6 +55,8 @@ type Field struct {
 	Description string
 	Type        *Type
 	Required    bool
+
+	IsMentioned bool // only under a condition or as required, and not under the object's own properties
 }
 
 // Of returns the type of all values of a kind, which is not Union.
@@ -97,7 +107,7 @@ func (r *reducer) union(types ...*Type) *Type {
 			}
 			switch i, exists := groupOf[kind]; {
 			case kind == Unknown || !r.spend(1):
-				return Of(Unknown)
+				return mentioning(types...)
 			case seen[option]:
 			case exists && kind != Array && kind != Object:
 				groups[i] = append(groups[i], option)
@@ -126,9 +136,12 @@ func (r *reducer) merge(group []*Type) *Type {
 		return group[0]
 	}
 	merged, seen := Of(slices.MaxFunc(group, func(a, b *Type) int { return int(a.Kind - b.Kind) }).Kind), map[string]bool{}
+	if !slices.ContainsFunc(group, func(t *Type) bool { return t.Format != group[0].Format }) {
+		merged.Format = group[0].Format
+	}
 	for _, t := range group {
 		if t.Values == nil {
-			return Of(merged.Kind)
+			return &Type{Kind: merged.Kind, Format: merged.Format}
 		}
 		for _, value := range t.Values {
 			if !r.spendOn(value) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy/namedquery"
-	"github.com/firndb/firn/internal/schematype"
 )
 
 const pythonMargin = 88
@@ -16,7 +15,7 @@ const pythonMargin = 88
 const pythonReserved = `False None True and as assert async await break class continue def del elif else except finally for from global
 	if import in is lambda nonlocal not or pass raise return try while with yield
 	Annotated AnyEvent Constraints Decimal Final Folds Groups Literal UUID
-	bool bytes dataclass dict dt firn float int list object str tuple`
+	bool bytes dataclass dict dt firn float frozendict int list object pydantic str tuple`
 
 // pythonImports has the statement that each name needs, in the order in which they are written.
 var pythonImports = [][2]string{
@@ -27,12 +26,19 @@ var pythonImports = [][2]string{
 type python struct {
 	*shaper
 	strings.Builder
-	imports map[string]bool
+	imports    map[string]bool
+	isPydantic bool
 }
 
-// Python returns the module for the package firndb.
-func (m *Module) Python() []byte {
-	w := &python{shaper: newShaper(pythonReserved), imports: map[string]bool{}}
+// Python returns the module for the package firndb, with dataclasses.
+func (m *Module) Python() []byte { return m.python(false) }
+
+// Pydantic returns the module for the package firndb, with Pydantic models.
+func (m *Module) Pydantic() []byte { return m.python(true) }
+
+func (m *Module) python(isPydantic bool) []byte {
+	w := &python{shaper: newShaper(pythonReserved), imports: map[string]bool{}, isPydantic: isPydantic}
+	w.keepsBounds = isPydantic
 	names := m.names.claimedIn(w.names)
 	w.writeEvents(m, names.events)
 	w.writeFolds(m.folds, names.states)
@@ -51,8 +57,10 @@ func (m *Module) Python() []byte {
 			imports.WriteString(entry[1] + strings.Join(used, ", ") + "\n")
 		}
 	}
-	if w.imports["firn"] {
-		imports.WriteString("\nimport firn\n")
+	for _, name := range []string{"pydantic", "firn", "firn.pydantic"} {
+		if w.imports[name] && !w.imports[name+".pydantic"] {
+			imports.WriteString("\nimport " + name + "\n")
+		}
 	}
 	return fmt.Appendf(nil, "# %s\n# fmt: off\n\n%s%s", Marker, strings.TrimLeft(imports.String(), "\n"), w.String())
 }
@@ -80,7 +88,8 @@ func (w *python) writeDocstring(text string) {
 }
 
 var pythonTypes = map[kind]string{
-	unknownKind: "object", booleanKind: "bool", integerKind: "int", longKind: "int", floatKind: "float", textKind: "str", bytesKind: "bytes",
+	unknownKind: "object", booleanKind: "bool", integerKind: "int", anyIntegerKind: "int", longKind: "int", floatKind: "float",
+	textKind: "str", bytesKind: "bytes",
 }
 
 func (w *python) annotation(sh shape) string {
@@ -93,6 +102,8 @@ func (w *python) annotation(sh shape) string {
 	}
 	text := pythonTypes[sh.kind]
 	switch sh.kind {
+	case doubleKind:
+		text = w.use("firn") + ".Double"
 	case decimalKind:
 		text = w.use("Decimal")
 	case timeKind:
@@ -113,85 +124,38 @@ func (w *python) annotation(sh shape) string {
 		text = strings.Join(parts, " | ")
 	default:
 	}
+	if bounds := w.boundsOf(sh); bounds != nil {
+		text = w.annotated(text, w.use("pydantic")+".Field("+strings.Join(bounds, ", ")+")")
+	}
 	if sh.nullable && sh.kind != unknownKind {
 		return text + " | None"
 	}
 	return text
 }
 
+func (w *python) annotated(annotation, mark string) string {
+	return w.use("Annotated") + "[" + annotation + ", " + mark + "]"
+}
+
 // localNames returns an identifier for each name. None hides a name of the module, which an annotation may need.
-func (w *python) localNames(names []string) []string {
+func (w *python) localNames(names []string, ofModel bool) []string {
+	isReserved := func(name string) bool { return w.names[name] || ofModel && modelAttributes[name] }
+	isValid := func(name string) bool { return isIdentifier(name) && (!ofModel || name[0] != '_') }
 	local, identifiers := scope{}, make([]string, len(names))
 	for i, name := range names {
-		if isIdentifier(name) && !w.names[name] {
+		if isValid(name) && !isReserved(name) {
 			identifiers[i] = local.claim(name)
 		}
 	}
 	for i, name := range names {
-		if !isIdentifier(name) {
+		if !isValid(name) {
 			name = snakeCase(name)
 		}
-		for identifiers[i] == "" || w.names[identifiers[i]] {
+		for identifiers[i] == "" || isReserved(identifiers[i]) {
 			identifiers[i] = local.claim(name)
 		}
 	}
 	return identifiers
-}
-
-// writeClass takes the decorator of an event, or "".
-func (w *python) writeClass(r *record, decorator string) {
-	fmt.Fprintf(w, "\n\n%s@%s(frozen=True, kw_only=True)\nclass %s:\n", decorator, w.use("dataclass"), r.name)
-	w.writeDocstring(r.description)
-	switch isDescribed := len(commentLines(r.description)) > 0; {
-	case isDescribed && len(r.fields) > 0:
-		w.WriteString("\n")
-	case !isDescribed && len(r.fields) == 0:
-		w.WriteString("    pass\n")
-	}
-	var stored []string
-	for _, f := range r.fields {
-		stored = append(stored, f.name)
-	}
-	for i, name := range w.localNames(stored) {
-		f, initial := r.fields[i], ""
-		annotation := w.annotation(f.shape)
-		if mayBeNull := f.shape.nullable || f.shape.kind == unknownKind; f.optional && mayBeNull {
-			value := strings.TrimSuffix(annotation, " | None")
-			annotation, initial = value+" | "+w.use("firn")+".Absent"+annotation[len(value):], " = firn.ABSENT"
-		} else if f.optional {
-			annotation, initial = w.use("firn")+".Omittable["+annotation+"]", " = None"
-		}
-		if name != f.name {
-			annotation = fmt.Sprintf("%s[%s, %s.StoredAs(%s)]", w.use("Annotated"), annotation, w.use("firn"), w.quote(f.name))
-		}
-		fmt.Fprintf(w, "    %s: %s%s\n", name, annotation, initial)
-		w.writeDocstring(f.description)
-	}
-}
-
-// writeRoot declares an event's data or a state, after its parts.
-func (w *python) writeRoot(name string, t *schematype.Type, decorate func(shape) string) {
-	sh := w.root(name, t)
-	for _, r := range w.takePending() {
-		if r.name == name {
-			w.writeClass(r, decorate(sh))
-		} else {
-			w.writeClass(r, "")
-		}
-	}
-	if !isRecord(t) {
-		fmt.Fprintf(w, "\n\ntype %s = %s\n", name, w.annotation(sh))
-	}
-}
-
-// classOf returns the object of an event's data, or nil if a class cannot hold all that the schema allows.
-// A class without fields reads null too.
-func classOf(data *schematype.Type) *schematype.Type {
-	options := slices.DeleteFunc(slices.Clone(data.Alternatives()), func(t *schematype.Type) bool { return t.Kind == schematype.Null })
-	if len(options) != 1 || !isRecord(options[0]) || options[0] != data && len(options[0].Fields) > 0 {
-		return nil
-	}
-	return options[0]
 }
 
 func (w *python) writeEvents(m *Module, names [][]string) {
@@ -203,13 +167,8 @@ func (w *python) writeEvents(m *Module, names [][]string) {
 	isAmbiguous := false
 	for i, versions := range m.versions() {
 		for j, e := range versions {
-			name := w.use("firn") + ".UnknownType"
-			if class := classOf(e.data); class != nil {
-				name = names[i][j]
-				w.writeRoot(name, class, func(sh shape) string { return w.eventDecorator(&e, sh) })
-			} else {
-				fmt.Fprintf(w, "\n\n# The data of %s is not one object, so it is read as %s.\n", w.quote(e.Type), name)
-			}
+			name := names[i][j]
+			w.writeEvent(name, &e)
 			isAmbiguous = isAmbiguous || j > 0 && versions[j-1].Version == e.Version
 			all = append(all, name)
 			for category := range unions {
@@ -242,15 +201,10 @@ func (w *python) eventDecorator(e *event, data shape) string {
 	if data.isOpen {
 		args = append(args, `extra="ignore"`)
 	}
-	return list("@firn.event(", args, ")", pythonMargin, "", "    ") + "\n"
+	return list("@"+w.use("firn")+".event(", args, ")", pythonMargin, "", "    ") + "\n"
 }
 
-func (w *python) writeUnion(name string, members []string) {
-	const unknown = "firn.UnknownType"
-	classes := slices.DeleteFunc(slices.Clone(members), func(member string) bool { return member == unknown })
-	if len(classes) < len(members) {
-		classes = append(classes, unknown)
-	}
+func (w *python) writeUnion(name string, classes []string) {
 	switch line := name + " = " + strings.Join(classes, " | "); {
 	case len(classes) == 0:
 	case len(line) <= pythonMargin:
@@ -266,7 +220,7 @@ func (w *python) writeFolds(folds []fold, states []string) {
 		into := "object"
 		if f.state != nil {
 			into = states[i]
-			w.writeRoot(into, f.state, func(shape) string { return "" })
+			w.writeState(into, f.state)
 		}
 		names, values = append(names, f.name), append(values, fmt.Sprintf("%s.Fold(%s, into=%s)", w.use("firn"), w.quote(f.name), into))
 	}
@@ -285,7 +239,7 @@ func (w *python) writeConstants(class string, names, values []string) {
 	if len(names) > 0 {
 		fmt.Fprintf(w, "\n\nclass %s:\n", class)
 	}
-	for i, name := range w.localNames(names) {
+	for i, name := range w.localNames(names, false) {
 		fmt.Fprintf(w, "    %s: %s = %s\n", name, w.use("Final"), values[i])
 	}
 }
@@ -296,7 +250,7 @@ func (w *python) writeQuery(q *namedquery.Query, row string) {
 	for _, p := range q.Params {
 		stored = append(stored, p.Name)
 	}
-	for i, name := range w.localNames(stored) {
+	for i, name := range w.localNames(stored, false) {
 		annotation := w.annotation(shapeOf(q.Params[i]))
 		if q.Params[i].IsList { // not a Sequence, which a str would pass for
 			annotation += " | tuple[" + w.annotation(shapeOf(q.Params[i]).parts[0]) + ", ...]"

@@ -3,6 +3,7 @@ package typegen
 import (
 	"cmp"
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 
@@ -18,8 +19,10 @@ const (
 	unknownKind kind = iota
 	booleanKind
 	integerKind
-	longKind // an integer that may exceed 2^53
+	anyIntegerKind // only the schema's bounds do not rule out more than 2^53
+	longKind       // an integer that is meant to exceed 2^53
 	floatKind
+	doubleKind // the nearest double is what each number means
 	decimalKind
 	textKind
 	timeKind
@@ -40,8 +43,9 @@ type shape struct {
 	values   []string // of a choice
 	parts    []shape  // the items of a list or a map; the options of a union, of which the first that fits is taken
 	record   *record
+	bounds   schematype.Bounds // only if the shaper keeps them
 
-	isOpen bool // some object in it may have fields that are not declared
+	isOpen bool // readers leave out the other fields of some object in it
 	size   int  // of its text, in shapes
 }
 
@@ -50,6 +54,27 @@ type record struct {
 	name        string
 	description string
 	fields      []field
+	others      otherFields
+	isTypeless  bool
+}
+
+// otherFields says what readers do with the fields that a record does not declare.
+type otherFields int
+
+const (
+	refusesOthers otherFields = iota
+	ignoresOthers
+	keepsOthers
+)
+
+func othersOf(object *schematype.Type) otherFields {
+	switch {
+	case object.Others.Kind == schematype.Never:
+		return refusesOthers
+	case object.HasOthers || !slices.ContainsFunc(object.Fields, func(f schematype.Field) bool { return !f.IsMentioned }):
+		return keepsOthers
+	}
+	return ignoresOthers
 }
 
 type field struct {
@@ -62,13 +87,13 @@ type field struct {
 // shapeSizeMax keeps the text of a shape short, however often its schema uses a part twice.
 const shapeSizeMax = 200
 
-// unionObjectsMax bounds orderObjects, which compares all pairs.
-const unionObjectsMax = 1000
-
 // shaper makes the shapes of one module, and names their records.
 type shaper struct {
 	names   scope
 	pending []*record // that are not yet written, each after those that it uses
+
+	keepsBounds bool
+	mergesLeft  int // fields that unions may still merge for the present root
 
 	shared   map[*schematype.Type]shape // the targets of references
 	declared map[string]*record         // by signature, so that copies of a part of a schema give one record
@@ -87,6 +112,7 @@ func (s *shaper) takePending() []*record {
 
 // root returns the shape of an event or a state. If that is a record, it has the name, which is claimed.
 func (s *shaper) root(name string, t *schematype.Type) shape {
+	s.mergesLeft = mergedFieldsMax
 	if !isRecord(t) {
 		return s.of(name+"Value", t)
 	}
@@ -95,9 +121,9 @@ func (s *shaper) root(name string, t *schematype.Type) shape {
 	return sh
 }
 
-// isRecord reports whether the declared fields of an object are all that its readers need.
+// isRecord reports whether a type is an object and not just a map.
 func isRecord(t *schematype.Type) bool {
-	return t.Kind == schematype.Object && (t.Others.Kind == schematype.Never || t.Others.Kind == schematype.Unknown && len(t.Fields) > 0)
+	return t.Kind == schematype.Object && (t.Others.Kind == schematype.Never || len(t.Fields) > 0)
 }
 
 // of takes the name for a record, unless the schema has one.
@@ -113,8 +139,8 @@ func (s *shaper) of(name string, t *schematype.Type) shape {
 
 var formatKinds = map[schematype.Kind]map[string]kind{
 	schematype.Boolean: {"": booleanKind},
-	schematype.Integer: {"": integerKind, "int64": longKind},
-	schematype.Number:  {"": decimalKind, "double": floatKind, "float": floatKind},
+	schematype.Integer: {"": anyIntegerKind, "int64": longKind},
+	schematype.Number:  {"": decimalKind, "double": doubleKind, "float": doubleKind},
 	schematype.String:  {"": textKind, "date-time": timeKind, "date": dateKind, "uuid": uuidKind},
 }
 
@@ -123,17 +149,31 @@ func (s *shaper) convert(name string, t *schematype.Type) shape {
 	case t.Values != nil:
 		return shape{kind: choiceKind, values: t.Values}
 	case t.Kind == schematype.Array:
-		return containing(listKind, s.of(name+"Item", t.Items))
+		return s.bounded(containing(listKind, s.of(name+"Item", t.Items)), t)
 	case t.Kind == schematype.Union:
 		return s.unionOf(name, t.Options)
 	case isRecord(t):
 		return s.declare(s.recordOf(name, t))
-	case t.Kind == schematype.Object && len(t.Fields) == 0:
+	case t.Kind == schematype.Object && !t.IsTypeless:
 		return containing(mapKind, s.of(name+"Value", t.Others))
-	case t.Kind == schematype.Object:
-		return containing(mapKind, shape{})
 	}
-	return shape{kind: cmp.Or(formatKinds[t.Kind][t.Format], formatKinds[t.Kind][""])}
+	k := cmp.Or(formatKinds[t.Kind][t.Format], formatKinds[t.Kind][""])
+	if k == anyIntegerKind && isSafe(t.Bounds.Minimum, t.Bounds.ExclusiveMinimum) && isSafe(t.Bounds.Maximum, t.Bounds.ExclusiveMaximum) {
+		k = integerKind
+	}
+	return s.bounded(shape{kind: k}, t)
+}
+
+// isSafe reports whether one of some bounds is in the range in which a double holds each integer.
+func isSafe(bounds ...*big.Rat) bool {
+	return slices.ContainsFunc(bounds, func(b *big.Rat) bool { return b != nil && new(big.Rat).Abs(b).Cmp(big.NewRat(1<<53-1, 1)) <= 0 })
+}
+
+func (s *shaper) bounded(sh shape, t *schematype.Type) shape {
+	if s.keepsBounds {
+		sh.bounds = t.Bounds
+	}
+	return sh
 }
 
 func containing(k kind, parts ...shape) shape {
@@ -148,14 +188,20 @@ func containing(k kind, parts ...shape) shape {
 }
 
 func (s *shaper) recordOf(name string, t *schematype.Type) shape {
-	sh := shape{kind: recordKind, record: &record{name: name, description: t.Description}, isOpen: t.Others.Kind == schematype.Unknown}
+	r := &record{name: name, description: t.Description, others: othersOf(t), isTypeless: t.IsTypeless}
+	sh := shape{kind: recordKind, record: r, isOpen: r.others == ignoresOthers}
 	for _, f := range t.Fields {
 		inner := s.of(name+pascalCase(f.Name), f.Type)
-		sh.record.fields = append(sh.record.fields, field{name: f.Name, description: f.Description, shape: inner, optional: !f.Required})
+		if !f.Required && slices.ContainsFunc(f.Type.Alternatives(), isTypeless) {
+			inner.nullable = true // or a null would pass for an absent field
+		}
+		r.fields = append(r.fields, field{name: f.Name, description: f.Description, shape: inner, optional: !f.Required})
 		sh.isOpen = sh.isOpen || inner.isOpen
 	}
 	return sh
 }
+
+func isTypeless(t *schematype.Type) bool { return t.IsTypeless }
 
 // declare gives a record a free name, unless an equal one has been declared under the same.
 func (s *shaper) declare(sh shape) shape {
@@ -170,6 +216,7 @@ func (s *shaper) declare(sh shape) shape {
 
 func (r *record) signature() string {
 	var b strings.Builder
+	fmt.Fprint(&b, r.others, r.isTypeless)
 	for _, f := range r.fields {
 		fmt.Fprintf(&b, " %q %t %s", f.name, f.optional, f.shape.signature())
 	}
@@ -177,7 +224,7 @@ func (r *record) signature() string {
 }
 
 func (sh shape) signature() string {
-	text := fmt.Sprintf("(%d %t %q", sh.kind, sh.nullable, sh.values)
+	text := fmt.Sprintf("(%d %t %q %v", sh.kind, sh.nullable, sh.values, sh.bounds)
 	if sh.record != nil {
 		text += sh.record.name
 	}
@@ -185,76 +232,6 @@ func (sh shape) signature() string {
 		text += part.signature()
 	}
 	return text + ")"
-}
-
-// unionOf puts a string first, because a decimal would also take one with digits.
-func (s *shaper) unionOf(name string, options []*schematype.Type) shape {
-	of := func(kinds ...schematype.Kind) []*schematype.Type {
-		return slices.DeleteFunc(slices.Clone(options), func(t *schematype.Type) bool { return !slices.Contains(kinds, t.Kind) })
-	}
-	arrays, objects := of(schematype.Array), of(schematype.Object)
-	if len(arrays) > 1 {
-		arrays = []*schematype.Type{schematype.Of(schematype.Array)}
-	}
-	if len(objects) > unionObjectsMax || !orderObjects(objects) {
-		objects = []*schematype.Type{schematype.Of(schematype.Object)}
-	}
-	var parts []shape
-	for _, t := range slices.Concat(of(schematype.String), of(schematype.Boolean, schematype.Integer, schematype.Number), arrays, objects) {
-		if len(objects) > 1 {
-			parts = append(parts, s.of(name+tagOf(t), t))
-		} else {
-			parts = append(parts, s.of(name, t))
-		}
-	}
-	union := parts[0]
-	if len(parts) > 1 {
-		union = containing(unionKind, parts...)
-	}
-	union.nullable = len(of(schematype.Null)) > 0
-	return union
-}
-
-// tagOf returns a word for one option of a union: its constant, or else its first required field.
-func tagOf(option *schematype.Type) string {
-	if i := slices.IndexFunc(option.Fields, func(f schematype.Field) bool { return len(f.Type.Values) == 1 }); i >= 0 {
-		return pascalCase(option.Fields[i].Type.Values[0])
-	}
-	if i := slices.IndexFunc(option.Fields, func(f schematype.Field) bool { return f.Required }); i >= 0 {
-		return pascalCase(option.Fields[i].Name)
-	}
-	return ""
-}
-
-// orderObjects sorts the options of a union, and reports whether no value then fits one before its own.
-// That one would drop some of its fields.
-func orderObjects(objects []*schematype.Type) bool {
-	slices.SortStableFunc(objects, func(a, b *schematype.Type) int { return len(neededFields(b)) - len(neededFields(a)) })
-	for i, first := range objects {
-		for _, later := range objects[i+1:] {
-			if !isRecord(first) || !slices.ContainsFunc(neededFields(first), func(f schematype.Field) bool { return excludes(f, later) }) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// neededFields returns those without which a client refuses an object. It takes a missing field for null.
-func neededFields(object *schematype.Type) []schematype.Field {
-	return slices.DeleteFunc(slices.Clone(object.Fields), func(f schematype.Field) bool {
-		return !f.Required || slices.ContainsFunc(f.Type.Alternatives(), func(t *schematype.Type) bool { return t.Kind == schematype.Null || t.Kind == schematype.Unknown })
-	})
-}
-
-// excludes reports whether no value of an object has a field that fits f.
-func excludes(f schematype.Field, object *schematype.Type) bool {
-	other := object.Field(f.Name)
-	if other == nil {
-		return object.Others.Kind == schematype.Never
-	}
-	areChoices := f.Type.Values != nil && other.Type.Values != nil
-	return areChoices && !slices.ContainsFunc(f.Type.Values, func(value string) bool { return slices.Contains(other.Type.Values, value) })
 }
 
 var columnKinds = map[firn.ColumnType]kind{

@@ -81,7 +81,8 @@ func (w *typeScript) writeComment(text, indent string) {
 }
 
 var typeScriptFields = map[kind]string{
-	unknownKind: "unknown", booleanKind: "boolean", integerKind: "integer", longKind: "bigint", floatKind: "number", decimalKind: "decimal",
+	unknownKind: "unknown", booleanKind: "boolean", integerKind: "integer", anyIntegerKind: "anyInteger", longKind: "bigint",
+	floatKind: "number", doubleKind: "double", decimalKind: "decimal",
 	textKind: "string", timeKind: "time", dateKind: "string", uuidKind: "string", bytesKind: "bytes",
 	choiceKind: "oneOf", listKind: "array", mapKind: "record", unionKind: "union",
 }
@@ -115,7 +116,14 @@ func (w *typeScript) expression(sh shape) string {
 func (w *typeScript) writeRecord(r *record) {
 	w.WriteString("\n")
 	w.writeComment(r.description, "")
-	fmt.Fprintf(w, "export const %s = %s.object({", r.name, w.use("field"))
+	start, end := w.use("field")+".object({", "})"
+	if r.others == keepsOthers {
+		start = "field.openObject({"
+	}
+	if r.isTypeless {
+		start, end = "field.typeless("+start, "}))"
+	}
+	fmt.Fprintf(w, "export const %s = %s", r.name, start)
 	for i, f := range r.fields {
 		if i == 0 {
 			w.WriteString("\n")
@@ -135,7 +143,7 @@ func (w *typeScript) writeRecord(r *record) {
 		}
 		fmt.Fprintf(w, "  %s\n", line)
 	}
-	fmt.Fprintf(w, "});\nexport type %s = %s<typeof %[1]s>;\n", r.name, w.use("type Infer"))
+	fmt.Fprintf(w, "%s;\nexport type %s = %s<typeof %[2]s>;\n", end, r.name, w.use("type Infer"))
 }
 
 // writeRoot declares an event's data or a state, after its parts.

@@ -15,6 +15,7 @@ import {
   type Shape,
   type Subject,
   Undeclared,
+  withSignedZeros,
 } from "./shape.js";
 import type { EventShape, NewEvent, Recorded } from "./types.js";
 
@@ -145,8 +146,9 @@ export class Events<E extends EventShape> {
     return this.#declared.has(type);
   }
 
-  /** Checks a new event, and gives it its schema version. Its data is sent as it was given. */
-  stamp(event: NewEvent): NewEvent {
+  /** Checks a new event, and gives it its schema version. Its data is not converted. */
+  stamp(given: NewEvent): NewEvent {
+    let event = given;
     const { stream, type } = event;
     const refusal = (problem: string) =>
       new InvalidError(`the new event ${type} for ${JSON.stringify(stream)}: ${problem}`, {
@@ -167,6 +169,8 @@ export class Events<E extends EventShape> {
       if (!(error instanceof Misfit)) throw error;
       throw refusal(`${error.message}; correct the data or its declaration`);
     }
+    const data = withSignedZeros(version.data, event.data);
+    if (!Object.is(data, event.data)) event = { ...event, data };
     if (schema !== 1) return { ...event, schema };
     // A node tells version 1 from none when it compares a repeated append with the first. So the
     // event is sent as it was before its type had versions.

@@ -11,12 +11,13 @@ import {
   type Leniency,
   Misfit,
   Misspelt,
+  negativeZero,
   pointer,
   type Shape,
   Undeclared,
 } from "./shape.js";
 import { areAlike } from "./spelling.js";
-import { exactDate, formatTime, isTimeText } from "./time.js";
+import { formatTime, timeOf } from "./time.js";
 
 export const string = scalar("a string", (value, extra) => {
   if (typeof value === "string") return value;
@@ -33,11 +34,29 @@ export const number = scalar("a number that JavaScript holds without rounding", 
   isNumeric(value) ? exactNumber(value) : undefined,
 );
 
+/** Reads every number as the nearest `number`. A stored one beyond their range stays as it is. */
+export const double = scalar("a number", (value, extra) => {
+  if (!isNumeric(value)) return undefined;
+  if (extra === "zeros" && Object.is(value, -0)) return negativeZero as never;
+  const nearest = Number(value);
+  if (Number.isFinite(nearest)) return nearest;
+  return extra === "input" ? undefined : (value as number);
+});
+
 /** A whole `number`, up to 2^53 − 1. */
-export const integer = scalar("an integer up to 2^53 - 1", (value) => {
+export const integer = scalar("an integer up to 2^53 - 1", safeInteger);
+
+/** Like `integer`, but a stored integer above 2^53 − 1 is read too, as a `bigint`. */
+export const anyInteger = scalar("an integer up to 2^53 - 1", (value, extra) => {
+  const safe = safeInteger(value);
+  if (safe !== undefined || extra === "input" || !isNumeric(value)) return safe;
+  return exactInteger(value) as number | undefined;
+});
+
+function safeInteger(value: unknown): number | undefined {
   const exact = isNumeric(value) ? exactNumber(value) : undefined;
   return Number.isSafeInteger(exact) ? exact : undefined;
-});
+}
 
 export const bigint = scalar("an integer", (value) =>
   isNumeric(value) ? exactInteger(value) : undefined,
@@ -51,7 +70,7 @@ export const decimal = scalar("a decimal", (value) =>
 /** RFC 3339 text, as a `Date` that remembers its microseconds. */
 export const time = scalar("a time like 2026-03-01T12:00:00Z", (value) => {
   if (value instanceof Date) return value;
-  return isTimeText(value) ? exactDate(value) : undefined;
+  return typeof value === "string" ? timeOf(value) : undefined;
 });
 
 /** The whole data of an event that is not JSON, or a `blob` column. */
@@ -136,6 +155,25 @@ export function record<T>(item: Shape<T>): Field<Record<string, T>> {
 
 /** An object with these fields and no others. */
 export function object<F extends Record<string, Shape>>(fields: F): Field<ObjectOf<F>> {
+  return objectOf(fields, false);
+}
+
+/** An object with these fields. It keeps all others as they are. */
+export function openObject<F extends Record<string, Shape>>(
+  fields: F,
+): Field<ObjectOf<F> & Record<string, unknown>> {
+  return objectOf(fields, true);
+}
+
+/** For a schema with properties and no type. In an event, a value that is no object stays as it is. */
+export function typeless<T>(shape: Field<T>): Field<T> {
+  return new Field((value, path, extra) => {
+    const isStrict = value === undefined || extra === "input" || extra === "added";
+    return isStrict || isObject(value) ? shape.convert(value, path, extra) : (value as T);
+  }, shape.names);
+}
+
+function objectOf<F extends Record<string, Shape>>(fields: F, isOpen: boolean): Field<ObjectOf<F>> {
   const names = Object.keys(fields);
   const declared = Object.entries(fields).map(([name, shape]) => {
     checkShape(shape, `the field ${name}`);
@@ -151,8 +189,10 @@ export function object<F extends Record<string, Shape>>(fields: F): Field<Object
       const item = convert(shape, isStored ? value[name] : undefined, path + step, extra);
       if (item !== undefined) setField(result, name, item);
     }
-    if (!ignoresExtra(extra) && Object.keys(value).length !== found) {
+    if ((isOpen || !ignoresExtra(extra)) && Object.keys(value).length !== found) {
       for (const key of Object.keys(value).filter((name) => !Object.hasOwn(fields, name))) {
+        if (isOpen) setField(result, key, value[key]);
+        if (isOpen && extra !== "added") continue;
         if (extra !== "added") throw new Undeclared(pointer(path, key));
         const meant = names.find((name) => !Object.hasOwn(value, name) && areAlike(name, key));
         if (meant !== undefined) throw new Misspelt(pointer(path, key), meant);

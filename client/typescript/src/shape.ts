@@ -2,7 +2,7 @@
 
 import { exactNumber, isNumeric, sameNumber } from "./digits.js";
 import { type DecodeDetails, DecodeError, InvalidError } from "./errors.js";
-import { isObject, parseJson, stringifyJson } from "./json.js";
+import { Decimal, isObject, parseJson, stringifyJson } from "./json.js";
 import { areAlike } from "./spelling.js";
 
 /** One of `field`, or a Standard Schema such as those of zod, Valibot and ArkType. */
@@ -18,8 +18,10 @@ export type Extra = "ignore" | undefined;
  * "added" is for a state. It is like "ignore", unless a declared field seems to be misspelt.
  * "row" is like "ignore" too. A computed column gets its type from its values, so it also takes a
  * time for a string, and 0 or 1 for a boolean.
+ * "input" is for data that is not stored yet. Each value must be of its declared type.
+ * "zeros" is only for `withSignedZeros`.
  */
-export type Leniency = Extra | "added" | "row";
+export type Leniency = Extra | "added" | "row" | "input" | "zeros";
 
 export function ignoresExtra(extra: Leniency): boolean {
   return extra === "ignore" || extra === "row";
@@ -38,7 +40,7 @@ export class Field<T> {
 
   /** Checks and converts parsed JSON, such as a request's body, or throws a `DecodeError`. */
   parse(value: unknown): T {
-    return decodeAs(this, value, { name: "the data", advice: "correct it" }, undefined);
+    return decodeAs(this, value, { name: "the data", advice: "correct it" }, "input");
   }
 }
 
@@ -205,6 +207,33 @@ export function checkRoundTrip(shape: Shape, value: unknown): void {
   const stored = isStoredUnchanged(value, 0) ? value : asStored(value);
   const read = convert(shape, stored, "", undefined);
   checkKept(stored, isStoredUnchanged(read, 0) ? read : asStored(read), "");
+}
+
+export const negativeZero = new Decimal("-0.0");
+
+/** JSON.stringify writes -0 as 0. That is right for an integer, but would change a double. */
+export function withSignedZeros(shape: Shape, value: unknown): unknown {
+  if (!hasNegativeZero(value)) return value;
+  const signed = (given: unknown, read: unknown): unknown => {
+    if (read === negativeZero) return read;
+    if (!hasNegativeZero(given) || typeof given !== "object") return given;
+    const each = (item: unknown, key: string | number) => signed(item, Object(read)[key]);
+    if (Array.isArray(given)) return given.map(each);
+    return Object.fromEntries(Object.entries(given as object).map(([k, v]) => [k, each(v, k)]));
+  };
+  try {
+    return signed(value, convert(shape, value, "", "zeros"));
+  } catch (error) {
+    if (error instanceof Misfit) return value; // it fits only once it is JSON
+    throw error;
+  }
+}
+
+function hasNegativeZero(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return Object.is(value, -0);
+  if ("toJSON" in value || value instanceof Uint8Array) return false;
+  for (const key in value) if (hasNegativeZero(value[key as never])) return true;
+  return false;
 }
 
 const unchangedDepthMax = 64; // it also ends the search in a cycle

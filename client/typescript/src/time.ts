@@ -14,14 +14,17 @@ const Adopting = function (date: Date) {
  */
 class WithText extends Adopting {
   readonly #text: string;
+  readonly #millis: number;
 
   constructor(date: Date, text: string) {
     super(date);
     this.#text = text;
+    this.#millis = date.getTime();
   }
 
-  static of(date: object): string | undefined {
-    return #text in date ? date.#text : undefined;
+  /** A Date that was changed has no text. */
+  static of(date: Date): string | undefined {
+    return #text in date && date.#millis === date.getTime() ? date.#text : undefined;
   }
 }
 
@@ -46,9 +49,27 @@ export function isTimeText(value: unknown): value is string {
   return new Date(day).toISOString().startsWith(day); // a Date takes 30 February for 2 March
 }
 
+/** Returns the nearest time that a Date takes. The store's validator allows a sign for a leading zero. */
+function usualForm(text: string): string {
+  return text
+    .toUpperCase()
+    .replace(/(?<=[T:+-])[+-]/g, "0")
+    .replace(/(?<=:\d\d:)60(\.\d+)?/, "59.999");
+}
+
+/** Takes all of RFC 3339, also lower case and leap seconds. */
+export function timeOf(text: string): Date | undefined {
+  if (isTimeText(text)) return exactDate(text);
+  if (!isTimeText(usualForm(text))) return undefined;
+  const date = Object.defineProperty(new Date(usualForm(text)), "toJSON", exactJson);
+  new WithText(date, text);
+  return date;
+}
+
 /** Like `new Date(text)` for RFC 3339 text, but the Date remembers its microseconds. */
 export function parseTime(text: string): Date {
-  if (isTimeText(text)) return exactDate(text);
+  const time = timeOf(String(text));
+  if (time) return time;
   throw new InvalidError(
     `${JSON.stringify(text)} is not a valid time; write it like 2026-03-01T12:00:00Z`,
   );
@@ -68,9 +89,7 @@ export function exactDate(text: string): Date {
 /** The copy keeps the microseconds. */
 export function copyDate(date: Date): Date {
   const text = WithText.of(date);
-  return text !== undefined && Date.parse(text) === date.getTime()
-    ? exactDate(text)
-    : new Date(date);
+  return (text && timeOf(text)) || new Date(date);
 }
 
 const nodeForm = "2026-03-01T12:00:00.000000Z";
@@ -97,9 +116,7 @@ function digitsAt(text: string, start: number, count: number): number {
 export function formatTime(date: Date, micros = ""): string {
   if (Number.isNaN(date.getTime()))
     throw new InvalidError("the time is an Invalid Date; check the value that it was created from");
-  const text = WithText.of(date);
-  if (text !== undefined && Date.parse(text) === date.getTime()) return text;
-  return date.toISOString().replace("Z", `${micros}Z`);
+  return WithText.of(date) ?? date.toISOString().replace("Z", `${micros}Z`);
 }
 
 /** As an upper bound a Date means its whole millisecond, so a copy of an event's time has it. */

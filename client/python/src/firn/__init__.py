@@ -22,7 +22,7 @@ from ._redeliver import Redelivered
 from ._rows import Rows
 from ._schedules import Schedule
 from ._sql import Statement
-from ._stored import ABSENT, Absent, Omittable, StoredAs
+from ._stored import ABSENT, Absent, Double, Omittable, Others, Root, StoredAs, typeless
 from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
@@ -112,6 +112,10 @@ __all__ = [
     "NotNow",
     "Occurrence",
     "Omittable",
+    "Double",
+    "Others",
+    "Root",
+    "typeless",
     "OtherHistoryError",
     "Outstanding",
     "Park",

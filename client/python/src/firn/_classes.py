@@ -6,6 +6,7 @@ from types import UnionType
 from typing import Any, ClassVar, Literal, Protocol, get_args
 
 from ._pydantic import is_pydantic
+from ._stored import is_generated_model
 
 _ATTRIBUTE = "__firn_event__"
 
@@ -61,7 +62,7 @@ def event[C: type](
 
 
 def is_record(cls: object) -> bool:
-    return isinstance(cls, type) and (is_dataclass(cls) or is_pydantic(cls))
+    return isinstance(cls, type) and (is_dataclass(cls) or is_pydantic(cls) or is_generated_model(cls))
 
 
 def is_declared(cls: object) -> bool:

@@ -7,20 +7,20 @@ items are made on first use, because a type may contain itself.
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import MISSING, dataclass, fields, is_dataclass
+from dataclasses import MISSING, dataclass
 from decimal import Decimal
 from enum import Enum
 from functools import cache, lru_cache, partial
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, TypeAliasType, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Literal, TypeAliasType, get_args, get_origin
 
 from . import _pydantic
 from ._classes import is_record
 from ._misfit import Misfit, Unsupported, child
 from ._plain_classes import is_plain
-from ._scalars import SCALARS, decode_float, decode_scalar, refuse_rounding, require
+from ._scalars import SCALARS, decode_double, decode_float, decode_scalar, refuse_rounding, require
 from ._spelling import are_alike
-from ._stored import Absent, marks_of
+from ._stored import NEAREST, Absent, Double, hints_of, is_generated_model, is_typeless, marks_of
 
 Decoder = Callable[[Any], Any]
 
@@ -58,7 +58,8 @@ def alternatives(annotation: Any) -> list[Any]:
     if isinstance(annotation, UnionType):
         return [one for member in get_args(annotation) for one in alternatives(member)]
     if get_origin(annotation) is Annotated:
-        return alternatives(get_args(annotation)[0])
+        inner, *marks = get_args(annotation)
+        return [Double] if NEAREST in marks else alternatives(inner)
     if hasattr(annotation, "__supertype__"):  # a NewType
         return alternatives(annotation.__supertype__)
     if isinstance(annotation, TypeAliasType):
@@ -115,6 +116,8 @@ def _single(annotation: Any, rules: _Rules) -> Decoder:
     origin, args = get_origin(annotation) or annotation, get_args(annotation)
     if origin in (Any, object):
         return lambda data: data
+    if annotation is Double:
+        return decode_double
     if origin is float:
         return decode_float
     if origin in SCALARS:
@@ -129,8 +132,8 @@ def _single(annotation: Any, rules: _Rules) -> Decoder:
         return _choice(list(origin))
     if _pydantic.is_pydantic(origin):
         return partial(_model, origin, rules)
-    if isinstance(origin, type) and is_dataclass(origin):
-        return _dataclass(origin, rules)
+    if is_record(origin):
+        return _root(origin, rules) if marks_of(origin).root else _dataclass(origin, rules)
     return partial(_refuse, f" has the type {annotation!r}, which Firn cannot read from JSON")
 
 
@@ -204,14 +207,27 @@ def _model(cls: type, rules: _Rules, data: Any) -> Any:
     return instance
 
 
+def _root(cls: Any, rules: _Rules) -> Decoder:
+    [(name, annotation)] = annotations_of(cls).items()
+    decoder, make = cache(lambda: _decoder(annotation, rules)), _maker(cls)
+    return lambda data: make(**{name: decoder()(data)})
+
+
+def _maker(cls: Any) -> Any:
+    return cls.model_construct if is_generated_model(cls) else cls
+
+
 @lru_cache(maxsize=1024)
 def _dataclass(cls: type, rules: _Rules) -> Decoder:
     """Objects with the same names and JSON types need the same steps, so these are worked out once."""
     plans: dict[tuple[object, ...], _Plan] = {}
     new, set_attribute = object.__new__, object.__setattr__
+    make, keeper = _maker(cls), marks_of(cls).others
 
     def decode(data: Any) -> Any:
         if type(data) is not dict:
+            if rules.has_defaults and is_typeless(cls):
+                return data
             require(dict, data)
         if not rules.has_defaults:
             if rules.ignores_extra:
@@ -233,14 +249,18 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
             instance: object = new(cls)
             set_attribute(instance, "__dict__", values)
             return instance
-        for name in plan.ignored:
-            del values[name]
+        others = {name: values.pop(name) for name in plan.others}
         if plan.attributes:
-            values = {plan.attributes.get(name, name): value for name, value in values.items()}
+            values = {plan.attributes[name]: value for name, value in values.items()}
+        if keeper and make is cls:
+            values[keeper] = others
         try:
-            return cls(**values)
+            instance = make(**values)
         except ValueError as error:  # of __post_init__
             raise Misfit("", f"{cls.__name__} rejects the value: {error}") from error
+        if keeper and make is not cls:
+            getattr(instance, keeper).update(others)
+        return instance
 
     return decode
 
@@ -248,25 +268,27 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
 @dataclass(slots=True)
 class _Plan:
     steps: list[tuple[str, Decoder]]  # for the fields that cannot stay as they are
-    ignored: list[str]
-    attributes: dict[str, str]  # by the names in the data, where these differ
+    others: list[str]  # the fields that the class does not declare
+    attributes: dict[str, str]  # by the names in the data; empty if none differs
     is_whole_instance: bool  # the values are exactly what the constructor would put into __dict__
 
 
 def _plan(cls: type, rules: _Rules, data: dict[str, Any]) -> _Plan:
-    annotations, (required, decoders, plain) = annotations_of(cls), _prepared(cls, rules)
-    for name in required:
+    marks, (decoders, plain) = marks_of(cls), _prepared(cls, rules)
+    for name in marks.required:
         if name not in data:
             raise Misfit(child("", name), "the field is missing")
-    attributes = {stored: name for name, stored in marks_of(cls).names.items()}
-    plan = _Plan([], [], attributes, plain and not attributes and list(data) == list(annotations))
+    is_renamed = any(name != stored for name, stored in marks.stored.items())
+    attributes = {stored: name for name, stored in marks.stored.items()} if is_renamed else {}
+    takes_values_as_they_are = plain and not is_renamed and not marks.others
+    plan = _Plan([], [], attributes, takes_values_as_they_are and list(data) == list(decoders))
     for name, item in data.items():
         if name in decoders:
             unchanged, decoder = decoders[name]
             if type(item) not in unchanged:
                 plan.steps.append((name, decoder))
-        elif rules.ignores_extra:
-            plan.ignored.append(name)
+        elif rules.ignores_extra or marks.others:
+            plan.others.append(name)
         else:
             plan.steps.append((name, partial(_refuse_field, cls)))
     return plan
@@ -277,30 +299,26 @@ def _refuse_field(cls: type, _data: Any) -> None:
 
 
 @lru_cache(maxsize=1024)
-def _prepared(cls: type, rules: _Rules) -> tuple[list[str], dict[str, tuple[set[type], Decoder]], bool]:
-    """Returns the fields without a default, how each field is decoded, and whether the class is plain."""
-    required = [
-        marks_of(cls).names.get(f.name, f.name)
-        for f in fields(cls)
-        if f.init and f.default is MISSING and f.default_factory is MISSING
-    ]
+def _prepared(cls: type, rules: _Rules) -> tuple[dict[str, tuple[set[type], Decoder]], bool]:
+    """Returns how each field is decoded, and whether the class is plain."""
     decoders = {
         name: (exact_types(hint), _decoder(hint, rules)) for name, hint in annotations_of(cls).items()
     }
-    return required, decoders, is_plain(cls)
+    return decoders, is_plain(cls)
 
 
 @lru_cache(maxsize=1024)
 def annotations_of(cls: type) -> dict[str, Any]:
     """Returns those of a dataclass's stored fields, by their names in the data."""
-    hints, names = get_type_hints(cls), marks_of(cls).names
-    return {names.get(field.name, field.name): hints[field.name] for field in fields(cls) if field.init}
+    hints = hints_of(cls)
+    return {stored: hints[name] for name, stored in marks_of(cls).stored.items()}
 
 
 def exact_types(annotation: Any) -> set[type]:
     """Returns the scalar types whose values are sure to be read back as they were written."""
     members = alternatives(annotation)
     first = [member for member in members if member is not NoneType][:1]
+    first = [float] if first == [Double] else first
     return {kind for kind in (str, int, bool, float) if kind in first} | (
         {NoneType} if NoneType in members else set()
     )

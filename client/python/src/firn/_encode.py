@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from . import _pydantic
@@ -16,17 +16,26 @@ from ._decode import annotations_of, decoder_of_class, exact_types
 from ._json import dumps, loads
 from ._misfit import Misfit, child
 from ._plain_classes import is_plain
-from ._stored import marks_of
+from ._spelled import spelling_of
+from ._stored import is_generated_model, marks_of
 
 _Scalar = str | int | float | Decimal | date | UUID | None
 _Dump = Callable[[object, str], Any]
 _CHECK_SERIALIZER = "; check the field's serializer for JSON, and with ser_json_bytes also set val_json_bytes"
 
 
+class _Way(NamedTuple):
+    dump: _Dump = _pydantic.dump
+    in_model: bool = False
+    keeps_spelling: bool = True
+
+
 def encode_instance(instance: object) -> Any:
     """Reads the data back, so that nothing is stored which its own class would refuse or misread."""
     if (data := _flat(instance)) is not None:
         return data
+    if isinstance(root := _root_of(instance), bytes):
+        return root
     name = type(instance).__name__
     try:
         return _checked(instance, _pydantic.dump)
@@ -39,13 +48,20 @@ def encode_instance(instance: object) -> Any:
         raise ValueError(f"this {name} cannot be stored: {misfit}{advice}") from None
     # A serializer for JSON is the cause. One that rounds gives the same data again; others are misread.
     with suppress(Misfit):
-        data = _plain(instance, "")
-        if dumps(_plain(_read_back(instance, data), "")) == dumps(data):
+        data = _plain(instance, "", _Way())
+        if dumps(_plain(_read_back(instance, data), "", _Way())) == dumps(data):
             raise ValueError(
                 f"this {name} cannot be stored, because a serializer loses data: {misfit};"
                 " round the value before you append, or remove the serializer"
             )
     return unserialized
+
+
+def _root_of(value: object) -> Any:
+    """Returns the field that is the whole data, or MISSING."""
+    cls: type = type(value)
+    name = None if _pydantic.is_pydantic(cls) else marks_of(cls).root
+    return MISSING if name is None else getattr(value, name)
 
 
 def _flat(instance: object) -> Any:
@@ -63,13 +79,13 @@ def _flat(instance: object) -> Any:
 
 @lru_cache(maxsize=1024)
 def _exact_field_types(cls: type) -> dict[str, set[type]] | None:
-    if not is_plain(cls) or marks_of(cls):
+    if not is_plain(cls) or not marks_of(cls).are_plain:
         return None
     return {name: exact_types(hint) for name, hint in annotations_of(cls).items()}
 
 
 def _checked(instance: object, dump: _Dump) -> Any:
-    data = _plain(instance, "", dump)
+    data = _plain(instance, "", _Way(dump))
     _compare(instance, _read_back(instance, data), "")
     return data
 
@@ -82,7 +98,7 @@ def _read_back(instance: object, data: Any) -> Any:
 def encode_input(value: object) -> Any:
     """Returns a command's input as data."""
     try:
-        data = _plain(value, "")
+        data = _plain(value, "", _Way(keeps_spelling=False))
         for item, shown, path in _pydantic.sources(value, data, "", written=True):
             if getattr(item, "__pydantic_private__", None):
                 raise Misfit(path, "the model has private attributes; pass a dict of what is to be compared")
@@ -95,30 +111,36 @@ def encode_input(value: object) -> Any:
     return data
 
 
-def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool = False) -> Any:
+def _plain(value: Any, path: str, way: _Way) -> Any:
     if _is_simple(value):
         return value
     if isinstance(value, Enum):
-        return _plain(value.value, path, dump, in_model)
+        return _plain(value.value, path, way)
     if _pydantic.is_pydantic(type(value)):
-        return _plain(dump(value, path), path, dump, in_model=True)
+        return _plain(way.dump(value, path), path, way._replace(in_model=True))
     if is_record(type(value)):
-        stored = {name: getattr(value, name) for name in _field_names(value.__class__)[0]}
-        if marks := marks_of(value.__class__):
+        marks = marks_of(value.__class__)
+        if marks.root:
+            return _plain(getattr(value, marks.root), path, way)
+        stored = {name: getattr(value, name) for name in marks.stored}
+        if not marks.are_plain:
             kept = (name for name, item in stored.items() if item is not marks.left_out.get(name, MISSING))
-            stored = {marks.names.get(name, name): stored[name] for name in kept}
+            stored = {marks.stored[name]: stored[name] for name in kept}
+            stored.update(getattr(value, marks.others) if marks.others else ())
         for name, item in stored.items():
             if not _is_simple(item):
-                stored[name] = _plain(item, child(path, name), dump, in_model)
+                stored[name] = _plain(item, child(path, name), way)
         return stored
     if isinstance(value, Mapping):
-        return {_key(k, path): _plain(item, child(path, k), dump, in_model) for k, item in value.items()}
+        return {_key(k, path, way): _plain(item, child(path, k), way) for k, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_plain(item, child(path, i), dump, in_model) for i, item in enumerate(value)]
+        return [_plain(item, child(path, i), way) for i, item in enumerate(value)]
     if isinstance(value, set | frozenset):  # sorted, so that another process sends the same bytes
-        return sorted(_plain(list(value), path, dump, in_model), key=dumps)
+        return sorted(_plain(list(value), path, way), key=dumps)
+    if way.keeps_spelling and (text := spelling_of(value)):
+        return text
     try:
-        if in_model and not isinstance(value, _Scalar):
+        if way.in_model and not isinstance(value, _Scalar):
             return _pydantic.dump_scalar(value)
         dumps(value)
     except (TypeError, ValueError) as error:
@@ -133,15 +155,16 @@ def _is_simple(value: Any) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _field_names(cls: type) -> tuple[list[str], list[str]]:
-    """Returns the fields of a dataclass that are stored, and those that are compared after reading."""
-    return [f.name for f in fields(cls) if f.init], [f.name for f in fields(cls) if f.init or f.compare]
+def _compared_names(cls: Any) -> list[str]:
+    if is_generated_model(cls):
+        return [*cls.model_fields, "model_extra"]
+    return [f.name for f in fields(cls) if f.init or f.compare]
 
 
-def _key(key: object, path: str) -> str:
+def _key(key: object, path: str, way: _Way) -> str:
     if type(key) is str:
         return key
-    name = loads(dumps(_plain(key, path)))
+    name = loads(dumps(_plain(key, path, way)))
     return name if isinstance(name, str) else dumps(name)
 
 
@@ -164,12 +187,12 @@ def _compare(given: Any, read: Any, path: str) -> None:
 def _field_values(instance: Any) -> dict[str, Any]:
     if _pydantic.is_pydantic(type(instance)):
         return _pydantic.field_values(instance)
-    return {name: getattr(instance, name) for name in _field_names(instance.__class__)[1]}
+    return {name: getattr(instance, name) for name in _compared_names(instance.__class__)}
 
 
 def _same(given: object, read: object) -> bool:
     if isinstance(given, float):  # also 0.5, which happens to equal its Decimal
         return isinstance(read, float) and given == read
     if isinstance(given, datetime):  # in the hour that clocks repeat, it equals no time of another zone
-        return given.astimezone(UTC) == read
+        return given == read or given.astimezone(UTC) == read
     return given == read

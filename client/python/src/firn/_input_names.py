@@ -12,6 +12,7 @@ from ._classes import declaration_of, is_declared, is_record
 from ._decode import alternatives, annotations_of
 from ._encode import encode_input
 from ._json import dumps
+from ._stored import marks_of
 
 
 def with_names(value: Any, data: Any, declared: type | None = None) -> Any:
@@ -23,6 +24,8 @@ def with_names(value: Any, data: Any, declared: type | None = None) -> Any:
 
 def _name_parts(value: Any, data: Any, declared: type | None) -> Any:
     cls = type(value)
+    if is_record(cls) and not _pydantic.is_pydantic(cls) and (root := marks_of(cls).root):
+        return with_names(getattr(value, root), data, _only_class(annotations_of(cls)[root]))
     if _pydantic.is_root(cls):
         return with_names(value.root, data, _only_class(cls.model_fields["root"].annotation))
     if is_record(cls) and isinstance(data, dict):
@@ -52,7 +55,7 @@ def _fields(cls: Any, data: dict[str, Any]) -> list[tuple[str, str, Any]]:
         annotations = annotations_of(cls)
     except NameError:  # they name a local class as a string
         annotations = {}
-    return [(name, name, annotations.get(name)) for name in data]
+    return [(name, key, annotations.get(key)) for name, key in marks_of(cls).stored.items()]
 
 
 def _only_class(annotation: Any) -> type | None:

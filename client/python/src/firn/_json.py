@@ -12,6 +12,8 @@ from uuid import UUID
 
 Json = dict[str, Any]
 
+EXPONENT_MAX = 1000  # of the numbers that a schema accepts; 1e999999999 takes long to become an int
+
 
 class Encoded(str):
     """JSON that `dumps` writes as it is."""
@@ -28,6 +30,17 @@ def loads(text: str | bytes) -> Any:
         if decoded[end:] in ("", "\n"):
             return value
     return json.loads(text, parse_float=Decimal)  # slower, because it makes a decoder for each call
+
+
+def loads_request(text: str | bytes | bytearray) -> Any:
+    """Like `loads`, for text that anybody may have sent."""
+    return json.loads(text, parse_float=_bounded_decimal)
+
+
+def _bounded_decimal(text: str) -> Decimal:
+    if abs(int(text.lower().partition("e")[2] or 0)) > EXPONENT_MAX:
+        raise ValueError(f"a number has an exponent beyond {EXPONENT_MAX}")
+    return Decimal(text)
 
 
 def dumps(value: object) -> str:

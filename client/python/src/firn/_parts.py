@@ -165,8 +165,11 @@ def captured(part: Any) -> Any:
     event = object.__new__(NewEvent)  # `replace` would take several times as long
     fields, data, metadata = event.__dict__, part.data, part.metadata
     fields.update(part.__dict__)
-    is_typed = is_declared(type(data))
-    fields["data"] = EncodedInstance(dumps(encode_instance(data))) if is_typed else _fixed(data)
+    if is_declared(type(data)):
+        data = encode_instance(data)
+        fields["data"] = data if isinstance(data, bytes) else EncodedInstance(dumps(data))
+    else:
+        fields["data"] = _fixed(data)
     if metadata is not None:  # an object stays one, so that the trace can be added
         is_object = isinstance(metadata, Mapping)
         fields["metadata"] = {k: _fixed(v) for k, v in metadata.items()} if is_object else _fixed(metadata)
@@ -225,7 +228,7 @@ def _event(event: NewEvent, id: UUID | None, origin: Origin) -> Json:
             encoded[f"{name}_base64"] = b64encode(content).decode()
         elif content is not None:
             encoded[name] = content
-    if isinstance(event.data, bytes):
+    if isinstance(data, bytes):
         encoded.setdefault("content_type", "application/octet-stream")
     return encoded
 

@@ -14,14 +14,15 @@ from typing import TYPE_CHECKING, Any
 from ._json import dumps
 from ._misfit import Misfit, child
 from ._pydantic_schema import extra_settings, for_reading, for_writing
+from ._stored import is_generated_model
 
 if TYPE_CHECKING:
     from pydantic import TypeAdapter
 
 
 def is_pydantic(cls: object) -> bool:
-    """Reports whether it is a model or a dataclass of pydantic 2."""
-    return hasattr(cls, "__pydantic_validator__")
+    """Reports whether it is a model or a dataclass that pydantic 2 reads and writes."""
+    return hasattr(cls, "__pydantic_validator__") and not is_generated_model(cls)
 
 
 def is_root(cls: type) -> bool:

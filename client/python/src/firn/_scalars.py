@@ -10,6 +10,7 @@ from typing import Any
 from uuid import UUID
 
 from ._misfit import Misfit
+from ._spelled import parse_date, parse_time, parse_uuid
 
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?([eE][-+]?[0-9]+)?")
 _DIGITS_MAX = 4300  # as in Python's own conversion from text
@@ -55,13 +56,6 @@ def refuse_rounding(value: Any, data: Any, path: str) -> None:
         raise Misfit(path, "a float would round this number; make the field an int or a Decimal")
 
 
-def _time(text: str) -> datetime:
-    time = datetime.fromisoformat(text)
-    if time.utcoffset() is None:
-        raise ValueError
-    return time
-
-
 # For each annotation: what it takes in words and as JSON types, and the conversion.
 SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
     NoneType: ("null", (NoneType,), lambda _: None),
@@ -70,9 +64,9 @@ SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
     str: ("a string", (str,), str),
     float: ("a number", (int, Decimal), _float),
     Decimal: ("a number", (int, Decimal, str), _decimal),
-    datetime: ("a time with a zone", (str,), _time),
-    date: ("a date", (str,), date.fromisoformat),
-    UUID: ("a UUID", (str,), UUID),
+    datetime: ("a time with a zone", (str,), parse_time),
+    date: ("a date", (str,), parse_date),
+    UUID: ("a UUID", (str,), parse_uuid),
     bytes: ("bytes", (bytes,), bytes),  # only a column has them
 }
 
@@ -95,6 +89,13 @@ def decode_float(data: Any) -> Any:
     if type(data) is Decimal and -9e15 < (number := float(data)) < 9e15:
         return number
     return decode_scalar(float, data)
+
+
+def decode_double(data: Any) -> Any:
+    if type(data) not in (int, Decimal):
+        raise Misfit("", f"expected a number, found {_kind(data)}")
+    number = float(Decimal(data))  # of an int, it could overflow
+    return number if isfinite(number) else data
 
 
 def require(kind: type, data: Any) -> None:

@@ -10,6 +10,8 @@ from ._classes import declaration_of, is_declared
 from ._decode import Decoder, alternatives, decoder_of_class
 from ._events import Event, fault_of
 from ._misfit import Misfit
+from ._pydantic import is_pydantic
+from ._stored import is_typeless, marks_of
 from .errors import DecodeError
 
 UNTYPED: Any = Any
@@ -71,15 +73,12 @@ class EventClasses:
             values["data"] = self._without_class(event, schema)
             return event
         try:
-            if (
-                values["erased"]
-                and data in (None, {})
-                and signature(
-                    self._by_type[event.type][schema], annotation_format=Format.FORWARDREF
-                ).parameters
-            ):
+            if values["erased"] and data in (None, {}) and _has_fields(self._by_type[event.type][schema]):
                 raise Misfit("", "all fields are gone")  # defaults must not pass for its values
-            values["data"] = decoder({} if data is None else data)
+            if data is None:
+                values["data"] = _without_data(decoder, self._by_type[event.type][schema])
+            else:
+                values["data"] = decoder(data)
         except Misfit as misfit:
             if not (event.erased and self._takes_erased):
                 raise _mismatch(
@@ -101,6 +100,17 @@ class EventClasses:
         else:
             remedy = f"add an upcaster, or {add_class}"
         raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
+
+
+def _has_fields(cls: type) -> bool:
+    is_root = not is_pydantic(cls) and marks_of(cls).root
+    return not is_root and bool(signature(cls, annotation_format=Format.FORWARDREF).parameters)
+
+
+def _without_data(decoder: Decoder, cls: type) -> Any:
+    """No data counts as an object without fields, unless the class takes null."""
+    takes_null = not is_pydantic(cls) and (marks_of(cls).root or (is_typeless(cls) and marks_of(cls).required))
+    return decoder(None if takes_null else {})
 
 
 def _mismatch(event: Event, cls: type, misfit: Misfit, union: str) -> DecodeError:
