@@ -148,10 +148,11 @@ function* differences(
   }
 }
 
-function draw(schema: JsonSchema): string[] {
-  return Array.from({ length: count }, (_, i) =>
-    JSON.stringify(generateSync(schema, { seed: seed * 100_000 + i })),
-  );
+/** It yields more than are needed, because the generator gets some keywords wrong. */
+function* draw(schema: JsonSchema): Generator<string> {
+  for (let i = 0; i < count * 5; i++) {
+    yield JSON.stringify(generateSync(schema, { seed: seed * 100_000 + i }));
+  }
 }
 
 function picked(type: string): string[] {
@@ -161,20 +162,25 @@ function picked(type: string): string[] {
   return own.map((line) => line.slice(type.length + 1));
 }
 
+function run(...args: string[]): void {
+  execFileSync(process.env.FIRN_BIN ?? "firn", args, { stdio: ["ignore", "ignore", "pipe"] });
+}
+
 // The module must be below this directory, to find the client.
 const directory = mkdtempSync(resolve("drawn-"));
 after(() => rmSync(directory, { recursive: true }));
 const module = join(directory, "firn.gen.ts");
-execFileSync(process.env.FIRN_BIN ?? "firn", ["types", definitions, "--out", module]);
+run("types", definitions, "--out", module);
 const { events } = await import(pathToFileURL(module).href);
 
-const { firn, addresses, stop } = await startFirn({ definitions, events });
+const { firn, addresses, addr, stop } = await startFirn({ events });
 after(stop);
+run("apply", definitions, `--addr=${addr}`, "--yes");
 
 let streams = 0;
 
 /** Each value gets a stream of its own, because a read ends at the first event that fails. */
-async function accepted(type: string, texts: string[]) {
+async function accepted(type: string, texts: Iterable<string>, limit = Infinity) {
   const stored: { stream: string; text: string }[] = [];
   for (const text of texts) {
     const stream = `drawn-${streams++}`;
@@ -184,6 +190,7 @@ async function accepted(type: string, texts: string[]) {
     const answer = await response.text();
     assert.ok([201, 400].includes(response.status), answer);
     if (response.ok) stored.push({ stream, text });
+    if (stored.length === limit) break;
   }
   return stored;
 }
@@ -217,15 +224,15 @@ assert.notEqual(listed.definitions.length, 0);
 for (const { source } of listed.definitions) {
   const { type, schema } = JSON.parse(source);
   test(`values of ${type} are read and appended without loss`, async () => {
-    const drawn = await accepted(type, draw(schema));
+    const drawn = await accepted(type, draw(schema), count);
     const stored = [...drawn, ...(await accepted(type, picked(type)))];
     const report: string[] = [];
     for (const { stream, text } of stored) {
       const found = await failures(schema, stream);
       if (found.length > 0) report.push(`${type} ${text.slice(0, 300)}\n    ${found.join("; ")}`);
     }
-    if (drawn.length < count / 4 || stored.length === 0) {
-      report.push(`${type}: the store accepts only ${drawn.length} of ${count} drawn values`);
+    if (drawn.length < count / 3 || stored.length === 0) {
+      report.push(`${type}: the store accepts only ${drawn.length} of the drawn values`);
     }
     assert.ok(report.length === 0, [`with the seed ${seed}:`, ...report].join("\n"));
   });
