@@ -23,7 +23,7 @@ def with_names(value: Any, data: Any, declared: type | None = None) -> Any:
 
 
 def _name_parts(value: Any, data: Any, declared: type | None) -> Any:
-    cls = type(value)
+    cls: Any = type(value)
     if is_record(cls) and not _pydantic.is_pydantic(cls) and (root := marks_of(cls).root):
         return with_names(getattr(value, root), data, _only_class(annotations_of(cls)[root]))
     if _pydantic.is_root(cls):

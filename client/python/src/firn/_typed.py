@@ -109,8 +109,9 @@ def _has_fields(cls: type) -> bool:
 
 def _without_data(decoder: Decoder, cls: type) -> Any:
     """No data counts as an object without fields, unless the class takes null."""
-    takes_null = not is_pydantic(cls) and (marks_of(cls).root or (is_typeless(cls) and marks_of(cls).required))
-    return decoder(None if takes_null else {})
+    if not is_pydantic(cls) and (marks_of(cls).root or (is_typeless(cls) and marks_of(cls).required)):
+        return decoder(None)
+    return decoder({})
 
 
 def _mismatch(event: Event, cls: type, misfit: Misfit, union: str) -> DecodeError:
