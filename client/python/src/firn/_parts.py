@@ -165,17 +165,20 @@ def captured(part: Any) -> Any:
     event = object.__new__(NewEvent)  # `replace` would take several times as long
     fields, data, metadata = event.__dict__, part.data, part.metadata
     fields.update(part.__dict__)
-    if is_declared(type(data)):
-        data = encode_instance(data)
-        fields["data"] = data if isinstance(data, bytes) else EncodedInstance(dumps(data))
-    else:
-        fields["data"] = _fixed(data)
+    fields["data"] = _encoded(data) if is_declared(type(data)) else _fixed(data)
     if metadata is not None:  # an object stays one, so that the trace can be added
         is_object = isinstance(metadata, Mapping)
         fields["metadata"] = {k: _fixed(v) for k, v in metadata.items()} if is_object else _fixed(metadata)
     if part.tags != () or part.unless_has != ():
         fields.update(tags=names(part.tags), unless_has=type_names(part.unless_has))
     return event
+
+
+def _encoded(instance: object) -> EncodedInstance | bytes:
+    if isinstance(data := encode_instance(instance), bytes):
+        return data
+    text = dumps(data)  # a stored string may have an unpaired surrogate, which only an escape can send
+    return EncodedInstance(text if text.isascii() else text.encode(errors="backslashreplace").decode())
 
 
 def _fixed(value: object) -> object:
@@ -209,7 +212,7 @@ def encode(parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIG
 
 
 def _event(event: NewEvent, id: UUID | None, origin: Origin) -> Json:
-    data = encode_instance(event.data) if is_declared(type(event.data)) else event.data
+    data = _encoded(event.data) if is_declared(type(event.data)) else event.data
     encoded = present(
         stream=event.stream,
         type=event.type,

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from decimal import Decimal
 from functools import lru_cache, partial, reduce
 from operator import or_
+from types import NoneType
 from typing import Annotated, Any, ClassVar, Literal, Self, TypeAlias, TypeVar, get_args, get_origin
 
 import pydantic
@@ -86,7 +87,7 @@ def _converters(cls: type) -> dict[str, Callable[[Any], Any]]:
 
 def _converter(annotation: Any) -> Callable[[Any], Any]:
     """Converts the scalars of a field. Pydantic then checks their bounds, and makes the nested models."""
-    members = alternatives(annotation)
+    members = [member for member in alternatives(annotation) if member is not NoneType]
     if object in members:
         return _exact
     scalars = [m for m in members if m in SCALARS or m is Double or get_origin(m) is Literal]

@@ -85,7 +85,7 @@ function nodesIn(output: string): Node[] {
 
 /** Runs another command of firn to its end. */
 export async function run(binary: string, args: readonly string[]): Promise<void> {
-  await promisify(execFile)(binary, args, { env: environment() });
+  await promisify(execFile)(binary, args, { env: environment(), maxBuffer: Infinity });
 }
 
 /** The environment's addresses, tokens and certificates are another store's. */
