@@ -15,16 +15,21 @@ import (
 )
 
 var (
-	nameLine    = regexp.MustCompile(`(?im)^[ \t]*--[ \t]*name[ \t]*:`)
+	nameLine    = regexp.MustCompile(`(?im)^[ \t]*--[\pZ\t]*name[\pZ\t]*:`)
 	keyLine     = regexp.MustCompile(`(?i)^--\s*(name|params?|not null)\s*:(.*)$`)
 	validName   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]*$`)
 	param       = regexp.MustCompile(`^:?([A-Za-z][A-Za-z0-9_]*)\s+(\w+)(\[\]|\?)?$`)
 	ownNameLine = regexp.MustCompile(nameLine.String() + `[^:\n]*$`)
+
+	falseSpace     = regexp.MustCompile(`[^\PZ ]`)
+	commentOrQuote = regexp.MustCompile(`--.*|/\*(?s:.*?)\*/|'[^']*'|"[^"]*"|\[[^]]*]|` + "`[^`]*`")
 )
 
 // HasQueries reports whether a file names a query. One that does not is taken to be for another database,
 // and so is one in which each name has a suffix such as :one, which other tools need.
-func HasQueries(f deploy.File) bool { return ownNameLine.Match(deploy.PlainText(f.Text)) }
+func HasQueries(f deploy.File) bool {
+	return ownNameLine.MatchString(blank(string(deploy.PlainText(f.Text)), "/*"))
+}
 
 // Parse returns the queries of some files, sorted by name. The error is an ErrInvalid that names each
 // fault with its file and line.
@@ -46,10 +51,24 @@ func Parse(files []deploy.File) (all []*Query, _ error) {
 	return all, nil
 }
 
+// blank hides the comments and quoted texts that begin in some ways. All else keeps its offset.
+func blank(text string, openers ...string) string {
+	return commentOrQuote.ReplaceAllStringFunc(text, func(part string) string {
+		if slices.ContainsFunc(openers, func(opener string) bool { return strings.HasPrefix(part, opener) }) {
+			return strings.Repeat("#", len(part))
+		}
+		return part
+	})
+}
+
 func parseFile(f deploy.File) (all []*Query, _ error) {
 	text := string(deploy.PlainText(f.Text))
+	if at := falseSpace.FindStringIndex(blank(text, "/*", "--", "'", `"`, "`", "[")); at != nil {
+		line, space := 1+strings.Count(text[:at[0]], "\n"), []rune(text[at[0]:at[1]])[0]
+		return nil, fmt.Errorf("%s:%d: the character %U is a no-break or other unusual space; replace it with a plain space", f.Path, line, space)
+	}
 	starts := []int{0}
-	for _, match := range nameLine.FindAllStringIndex(text, -1) {
+	for _, match := range nameLine.FindAllStringIndex(blank(text, "/*"), -1) {
 		starts = append(starts, match[0])
 	}
 	starts = append(starts, len(text))
@@ -95,8 +114,8 @@ func (q *Query) parse(text string) error {
 
 func (q *Query) parseHeader(header string) error {
 	var comment []string
-	for line := range strings.Lines(header) {
-		line = strings.TrimSpace(line)
+	for line := range strings.Lines(blank(header, "/*")) {
+		line = strings.TrimSpace(falseSpace.ReplaceAllString(line, " "))
 		m := keyLine.FindStringSubmatch(line)
 		if m == nil {
 			if words, isComment := strings.CutPrefix(line, "--"); isComment {

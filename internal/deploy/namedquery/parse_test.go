@@ -30,10 +30,22 @@ func TestParse(t *testing.T) {
 	}
 }
 
+func TestCommentsAndQuotesHideNamesAndSpaces(t *testing.T) {
+	const old = "/*\n-- name: old\nSELECT 1;\n*/\n"
+	all, err := parse(old + "--\u00a0name:\u00a0a\n-- It's /* one\u00a0row.\n" + old + "SELECT '/*\u00a0';\n" + old + "-- name: b\nSELECT 2")
+	if err != nil || len(all) != 2 || all[0].Name != "a" || all[0].SQL != "SELECT '/*\u00a0'" || all[1].Place != "q.sql:16" {
+		t.Errorf("got %v, %v", all, err)
+	}
+	if HasQueries(deploy.File{Text: []byte(old + "CREATE TABLE t (a int)")}) {
+		t.Error("a name in a comment counts")
+	}
+}
+
 func TestFaults(t *testing.T) {
 	for text, want := range map[string]string{
 		"\nSELECT 1":                                          "q.sql:2: the statement has no name",
 		"-- name: a\n-- name: b\nSELECT 1":                    "q.sql:1: the query a has no statement",
+		"-- name: a\nSELECT\u00a01":                           "q.sql:2: the character U+00A0 is a no-break",
 		"-- name: a":                                          "the query a has no statement",
 		"-- name: a\nSELECT 1; SELECT 2":                      "has a second statement",
 		"-- name: a\nSELECT 1\n-- name: a\nSELECT 2":          "q.sql:3: the query a is also defined at q.sql:1",
