@@ -160,7 +160,7 @@ func checkSchema(doc any) error {
 type noLoader struct{}
 
 func (noLoader) Load(url string) (any, error) {
-	return nil, errors.New("external references are not supported; copy the referenced schema into $defs")
+	return nil, errors.New("a node reads no files; use firn apply or firn schema create, which include the files that a schema refers to")
 }
 
 var errPatternsTooLarge = errors.New("the regular expressions of the schema are too large together")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/cmd/firn/internal/dirwatch"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/local"
 	"github.com/firndb/firn/cmd/firn/internal/output"
@@ -45,6 +46,8 @@ type console struct {
 	dial   func(ctx context.Context, addrs string) (store, error)
 	early  earlyDial
 	launch local.Launcher
+
+	watcher *dirwatch.Watcher // of firn up --watch; else nil
 
 	log *slog.Logger // takes the warnings and the last error of a node whose log is JSON; else nil
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 type definitionDir struct {
 	files   []deploy.File
 	queries []string // the paths of .sql files, which only some commands read
+	console *console
 }
 
 // loadDefinitions reads a directory, one file, or standard input for "-".
@@ -41,18 +43,48 @@ func (c *console) readPipedDefinitions(path string) (*definitionDir, error) {
 	case len(text) > definitionFileBytesMax:
 		return nil, usage("%s exceeds the limit of %d bytes for a definition file; use a directory of smaller files", path, definitionFileBytesMax)
 	}
-	var dir definitionDir
+	dir := definitionDir{console: c}
 	return &dir, dir.addText(path, text)
 }
 
-func (d *definitionDir) load() (*deploy.Set, error) { return deploy.Load(d.files, server.Parsers()) }
+// load allows some bare schemas to be unused, because a shared set has more than one project needs.
+func (d *definitionDir) load() (*deploy.Set, error) {
+	parsers := server.Parsers()
+	parsers.Schemas = d.console.newBundler()
+	set, err := deploy.Load(slices.DeleteFunc(slices.Clone(d.files), parsers.Schemas.Add), parsers)
+	bare := slices.DeleteFunc(slices.Clone(d.files), func(f deploy.File) bool { return !parsers.Schemas.Add(f) })
+	if unused := slices.DeleteFunc(slices.Clone(bare), parsers.Schemas.Uses); err == nil && len(unused) > 0 {
+		const format = "no definition names %s, such as %s; to validate events with one, add a definition like {type: OrderPlaced, schema: {$ref: %s}} beside it"
+		text := fmt.Sprintf(format, plural(uint64(len(unused)), "JSON Schema file"), unused[0].Path, filepath.Base(unused[0].Path))
+		if len(unused) == len(bare) {
+			return nil, usage("%s", text)
+		}
+		d.console.warn(text)
+	}
+	return set, err
+}
+
+func (c *console) newBundler() *deploy.Bundler {
+	return deploy.NewBundler(func(path string) []deploy.File {
+		if c.watcher != nil {
+			c.watcher.Add(path)
+		}
+		var dir definitionDir
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			_ = dir.read(path, []os.FileInfo{info}) // the bundler reports the file that it misses
+		} else if err == nil && info.Mode().IsRegular() {
+			_ = dir.add(path, info)
+		}
+		return dir.files
+	})
+}
 
 func (c *console) readDefinitions(path string) (*definitionDir, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, usage("%v", err)
 	}
-	var dir definitionDir
+	dir := definitionDir{console: c}
 	if info.IsDir() {
 		err = dir.read(path, []os.FileInfo{info})
 	} else {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -55,7 +56,7 @@ func newFoldCreateCommand(c *console) *cobra.Command {
 // readFold reads a file and what it declares.
 func (c *console) readFold(path string) (fold *snapshot.Declared, text, stdin []byte, err error) {
 	if text, stdin, err = c.readDefinition(path); err == nil {
-		fold, err = snapshot.Parse(text, firn.DecimalNumbers)
+		fold, text, err = c.newBundler().BundleFold(deploy.File{Path: path, Text: text})
 	}
 	return fold, text, stdin, err
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/upcaster"
 )
 
 func newSchemaCommand(c *console) *cobra.Command {
@@ -85,21 +84,25 @@ func (o *schemaTarget) check() error {
 	return nil
 }
 
-func (o *schemaTarget) compile(text []byte) (*upcaster.Schema, error) {
+// read returns the bundle of a file's schema.
+func (o *schemaTarget) read(c *console, path string) (text, stdin []byte, err error) {
+	if text, stdin, err = c.readDefinition(path); err != nil {
+		return nil, nil, err
+	}
+	if text, err = c.newBundler().Bundle(deploy.File{Path: path, Text: text}); err != nil {
+		return nil, nil, usage("%v", err)
+	}
 	schema, err := deploy.CompileSchema(text)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return schema, schema.CheckUndeclared(o.typ, o.version)
+	return text, stdin, schema.CheckUndeclared(o.typ, o.version)
 }
 
 // definition reads a schema from a file.
 func (o *schemaTarget) definition(c *console, flags *changeFlags, path string) (d definitionChange, err error) {
-	text, stdin, err := c.readDefinition(path)
+	text, stdin, err := o.read(c, path)
 	if err != nil {
-		return d, err
-	}
-	if _, err := o.compile(text); err != nil {
 		return d, err
 	}
 	command := []string{"schema", "create", path, "--type", o.typ, "--version", fmt.Sprint(o.version)}

@@ -39,11 +39,8 @@ harmful effect or a likely mistake.`,
 			if o.failures < 1 {
 				return usage("--failures must be at least 1, not %d", o.failures)
 			}
-			text, _, err := c.readDefinition(words[0])
+			text, _, err := o.read(c, words[0])
 			if err != nil {
-				return err
-			}
-			if _, err := o.compile(text); err != nil {
 				return err
 			}
 			next := firn.Definition{Class: firn.SchemaDefinition, Name: deploy.SchemaName(o.category, o.typ, o.version), Source: deploy.SchemaSource(o.category, o.typ, o.version, text)}

@@ -76,7 +76,7 @@ func (d *upDeployer) console() *console {
 	up := d.up
 	c := &console{
 		out: escape.Raw(up.err), err: up.err, now: up.now, terminalOut: up.terminalErr, terminalErr: up.terminalErr, width: up.width,
-		output: "table", clientName: "firn up",
+		output: "table", clientName: "firn up", watcher: d.watcher,
 		connection: connection{addr: d.addr, tokens: up.tokens, timeout: up.timeout, contexts: contextChoice{chosen: true}},
 		env: func(name string) string {
 			if strings.HasPrefix(name, "FIRN_") {

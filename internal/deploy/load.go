@@ -21,6 +21,8 @@ type Parsers struct {
 
 	// Group returns a group with the defaults of its settings, or what is wrong with it.
 	Group func(firn.Group) (firn.Group, error)
+
+	Schemas *Bundler // nil: a schema can refer to no file
 }
 
 // Set is what some files define.
@@ -129,7 +131,7 @@ func (d *Document) kind() Kind {
 		return Schema
 	}
 	if d.Get("$schema") != nil || d.Get("properties") != nil {
-		d.Fault(d.Root, "this is a bare JSON Schema; put it under the key schema, beside the type of its events: {type: OrderPlaced, version: 1, schema: {…}}")
+		d.Fault(d.Root, "this is a bare JSON Schema; put it under the key schema, beside the type of its events, or name it there as a .json file: {type: OrderPlaced, schema: {$ref: placed.json}}")
 	} else {
 		d.Fault(d.Root, "this defines nothing; it needs one of the keys view, fold, upcaster, schema, group, role, limit and test. Keep other files outside the directory")
 	}
@@ -157,7 +159,7 @@ func checkName(d *Document, n *strictyaml.Node) {
 func (s *Set) parse(item *Item, d *Document) error {
 	switch item.Kind {
 	case Schema:
-		item.parseSchema(d)
+		item.parseSchema(d, s.parsers.Schemas)
 	case Group:
 		item.parseGroup(d, s.parsers.Group)
 	case Role:
@@ -180,9 +182,10 @@ func (s *Set) checkText(item *Item) (err error) {
 	}
 	switch item.Kind {
 	case Fold:
-		if item.fold, err = snapshot.Parse(item.source, firn.DecimalNumbers); err != nil {
+		if item.fold, item.source, err = s.parsers.Schemas.BundleFold(File{item.document.path, item.source}); err != nil {
 			return err
 		}
+		item.Text = item.source
 		if err := CheckStateSchema(item.fold); err != nil {
 			return fmt.Errorf("line %d: %w", item.document.Get(stateKey).Line, err)
 		}

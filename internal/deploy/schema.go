@@ -6,11 +6,15 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -75,10 +79,11 @@ func (i *Item) parseSchemaName(d *Document) {
 	}
 }
 
-func (i *Item) parseSchema(d *Document) {
+func (i *Item) parseSchema(d *Document, b *Bundler) {
 	n := d.Get(string(Schema))
+	d.bundle(n, b)
 	schema, ok := d.JSON(n, rawjson.DepthMax)
-	if !ok {
+	if !ok || d.Count() > 0 {
 		return
 	}
 	compiled, err := CompileSchema(schema)
@@ -91,6 +96,51 @@ func (i *Item) parseSchema(d *Document) {
 	i.setSchema(schema)
 }
 
+// bundle replaces a schema by its bundle, and reports whether that differs.
+func (d *Document) bundle(n *strictyaml.Node, b *Bundler) bool {
+	schema, ok := new(strictyaml.Reader).JSON(n, rawjson.DepthMax)
+	bundle, err := b.Bundle(File{d.path, schema})
+	if !ok || err == nil && bytes.Equal(bundle, schema) {
+		return false
+	}
+	var root *strictyaml.Node
+	if err == nil {
+		root, err = strictyaml.Document(bundle, "schema")
+	}
+	if err != nil {
+		d.Fault(n, "%v", err)
+		return false
+	}
+	root.Line = n.Line
+	*n = *root
+	return true
+}
+
+// BundleFold parses a fold. If its state refers to files, the text that it returns has their bundle.
+func (b *Bundler) BundleFold(file File) (*snapshot.Declared, []byte, error) {
+	fold, err := snapshot.Parse(file.Text, firn.DecimalNumbers)
+	d := &Document{path: file.Path, text: file.Text}
+	if err != nil || d.parse() != nil || d.Get(stateKey) == nil || !d.bundle(d.Get(stateKey), b) {
+		return fold, file.Text, cmp.Or(err, d.Err())
+	}
+	useBlocks(d.Root)
+	if file.Text, err = yaml.Marshal(d.Root); err == nil {
+		fold, err = snapshot.Parse(file.Text, firn.DecimalNumbers)
+	}
+	return fold, file.Text, err
+}
+
+// useBlocks gives each field a line, for the diff of a plan.
+func useBlocks(n *strictyaml.Node) {
+	n.Style &^= yaml.FlowStyle
+	if n.Style == yaml.FoldedStyle || n.Style == yaml.LiteralStyle && strings.TrimLeft(n.Value, " \t\n") != n.Value {
+		n.Style = yaml.DoubleQuotedStyle // the library would change the line breaks of these
+	}
+	for _, inner := range n.Content {
+		useBlocks(inner)
+	}
+}
+
 func (i *Item) setSchema(schema []byte) {
 	i.source = SchemaSource(i.target.category, i.target.typ, i.target.version, schema)
 	i.Text = indented(i.source)
@@ -101,8 +151,18 @@ func CompileSchema(text []byte) (*upcaster.Schema, error) {
 	if err := upcaster.CheckSchemaCost(text); err != nil {
 		return nil, err
 	}
+	if relativeRef.Match(text) && !idWithPath.Match(text) { // the library would take the file for the schema itself
+		if _, err := upcaster.NewSchema(relativeRef.ReplaceAll(text, []byte("${1}file:///$2"))); err != nil {
+			return nil, err
+		}
+	}
 	return upcaster.NewSchema(text)
 }
+
+var (
+	relativeRef = regexp.MustCompile(`("\$ref"\s*:\s*")([^#":]+[#"])`)
+	idWithPath  = regexp.MustCompile(`"\$?id"\s*:\s*"\w+:\\?/`)
+)
 
 // CheckStateSchema returns an error if a fold declares its state with an invalid JSON Schema.
 func CheckStateSchema(fold *snapshot.Declared) error {

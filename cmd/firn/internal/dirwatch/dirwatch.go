@@ -29,17 +29,26 @@ type Watcher struct {
 	root       string
 	extensions []string
 
-	settled  string        // the digest at the last Settle; "": the files have changed since
-	lastScan time.Duration // how long it took
+	settled  string            // the digest at the last Settle; "": the files have changed since
+	lastScan time.Duration     // how long it took
+	added    map[string]string // digests by path
 }
 
 // New returns a watcher for a path, which need not exist.
 func New(root string, extensions []string) *Watcher {
-	return &Watcher{root: root, extensions: extensions}
+	return &Watcher{root: root, extensions: extensions, added: map[string]string{}}
+}
+
+// Add also watches another path, as it is at present, until the next Settle.
+func (w *Watcher) Add(path string) {
+	if w.added[path] == "" {
+		w.added[path] = New(path, w.extensions).scan()
+	}
 }
 
 // Settle waits until the files have stopped changing. Later changes count from there.
 func (w *Watcher) Settle(ctx context.Context) error {
+	clear(w.added)
 	for before := w.scan(); ; before = w.settled {
 		if err := sleep.For(ctx, quiet); err != nil {
 			return err
@@ -54,6 +63,11 @@ func (w *Watcher) Settle(ctx context.Context) error {
 func (w *Watcher) Changed() bool {
 	if w.scan() != w.settled {
 		w.settled = ""
+	}
+	for path, digest := range w.added {
+		if New(path, w.extensions).scan() != digest {
+			w.settled = ""
+		}
 	}
 	return w.settled == ""
 }
