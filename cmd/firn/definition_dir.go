@@ -64,7 +64,11 @@ func (d *definitionDir) load() (*deploy.Set, error) {
 	return set, err
 }
 
+// newBundler returns nil for firn mcp, whose callers may read no files.
 func (c *console) newBundler() *deploy.Bundler {
+	if c.forAssistant {
+		return nil
+	}
 	return deploy.NewBundler(func(path string) []deploy.File {
 		if c.watcher != nil {
 			c.watcher.Add(path)

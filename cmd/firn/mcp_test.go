@@ -230,6 +230,8 @@ func TestMCPHasTheCallersPermissionsAndContext(t *testing.T) {
 	}
 	o.feed("", "user", "update", "assistant", "--allow", "read", "--yes", "--token", boss)
 	a.want(false, `payroll-1: {\"salary\":1}`, "check", pay)
+	dir, _ := schemaFiles(t)
+	a.want(true, "a node reads no files", "check", `{"definition":"{type: A, schema: {$ref: 'file://`+dir+`/note.json'}}"}`)
 
 	o.feed("", "user", "suspend", "assistant", "--yes", "--token", boss)
 	a.want(true, `"kind":"unauthenticated"`, "read", `{"stream":"order-1"}`)

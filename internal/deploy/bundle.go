@@ -86,7 +86,7 @@ func (b *Bundler) Add(file File) bool {
 	f := parseSchemaFile(file)
 	has := func(key string) bool { return member(&f.root, key).Kind() != rawjson.None }
 	isSchema := typeNames.Match(member(&f.root, "type").Bytes()) || slices.ContainsFunc(strings.Fields("$schema $id $ref $defs definitions properties allOf anyOf oneOf enum const"), has)
-	isBare := isSchema && f.id != editorSchemaID && !slices.ContainsFunc(kinds, func(k Kind) bool { return has(string(k)) })
+	isBare := b != nil && isSchema && f.id != editorSchemaID && !slices.ContainsFunc(kinds, func(k Kind) bool { return has(string(k)) })
 	if isBare && !slices.ContainsFunc(b.files, func(other *schemaFile) bool { return other.url == f.url }) {
 		b.files = append(b.files, f)
 	}

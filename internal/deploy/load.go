@@ -131,7 +131,7 @@ func (d *Document) kind() Kind {
 		return Schema
 	}
 	if d.Get("$schema") != nil || d.Get("properties") != nil {
-		d.Fault(d.Root, "this is a bare JSON Schema; put it under the key schema, beside the type of its events, or name it there as a .json file: {type: OrderPlaced, schema: {$ref: placed.json}}")
+		d.Fault(d.Root, "this is a bare JSON Schema; put it under the key schema, beside the type of its events, or save it as strict JSON, without comments or trailing commas, and name it: {type: OrderPlaced, schema: {$ref: placed.json}}")
 	} else {
 		d.Fault(d.Root, "this defines nothing; it needs one of the keys view, fold, upcaster, schema, group, role, limit and test. Keep other files outside the directory")
 	}
