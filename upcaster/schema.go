@@ -160,7 +160,7 @@ func checkSchema(doc any) error {
 type noLoader struct{}
 
 func (noLoader) Load(url string) (any, error) {
-	return nil, errors.New("a node reads no files; use firn apply or firn schema create, which include the files that a schema refers to")
+	return nil, errors.New("external references are not supported, because a node reads no files; save the schema as a local file, and use firn apply or firn schema create")
 }
 
 var errPatternsTooLarge = errors.New("the regular expressions of the schema are too large together")
