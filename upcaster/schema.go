@@ -120,6 +120,7 @@ func (s *Schema) compile() (*budgeted, error) {
 	patterns := patternCompiler{}
 	c.UseRegexpEngine(patterns.compile)
 	c.AssertFormat()
+	c.RegisterFormat(&jsonschema.Format{Name: "uri-template", Validate: checkURITemplate})
 	if err := c.AddResource(schemaURL, doc); err != nil {
 		return nil, err
 	}
@@ -131,6 +132,16 @@ func (s *Schema) compile() (*budgeted, error) {
 }
 
 const schemaURL = "firn:schema"
+
+var pairedBraces = regexp.MustCompile(`^[^{}]*(\{[^{}]*\}[^{}]*)*$`)
+
+// checkURITemplate replaces the library's check, which refuses a valid template such as /events{/id}.
+func checkURITemplate(v any) error {
+	if text, isText := v.(string); isText && !pairedBraces.MatchString(text) {
+		return errors.New("its braces are not in pairs")
+	}
+	return nil
+}
 
 // checkSchema refuses keywords whose target depends on how the schema was
 // reached: their cost cannot be limited by counting visits.

@@ -143,3 +143,15 @@ func TestSchemaByManyGoroutines(t *testing.T) {
 	}
 	wg.Wait()
 }
+
+func TestURITemplates(t *testing.T) {
+	schema, err := NewSchema([]byte(`{"format":"uri-template"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for template, isValid := range map[string]bool{`"https://example.com/events{/id}{?a,b}"`: true, `"/a"`: true, `"/{a"`: false, `"/{{a}}"`: false} {
+		if err := schema.Validate(firn.JSON, []byte(template)); (err == nil) != isValid {
+			t.Errorf("%s: %v", template, err)
+		}
+	}
+}

@@ -10,7 +10,7 @@ from typing import Annotated
 from uuid import UUID
 
 import rules
-from events import Money, Order, PaymentReceived, Text
+from events import Order, PaymentReceived
 from fastapi import Depends, FastAPI, HTTPException, Query, Request, Response
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse
@@ -18,6 +18,7 @@ from fastapi.security import HTTPBasic, HTTPBasicCredentials
 from pydantic import BaseModel
 
 import firn
+from firn.fastapi import ExactRoute
 
 
 @asynccontextmanager
@@ -27,6 +28,7 @@ async def lifespan(app: FastAPI) -> AsyncIterator[None]:
 
 
 app = FastAPI(title="Invoicing", lifespan=lifespan)
+app.router.route_class = ExactRoute  # the numbers of a request keep their digits
 
 
 @dataclass
@@ -42,10 +44,6 @@ async def tenant(request: Request, login: Annotated[HTTPBasicCredentials, Depend
 
 
 Caller = Annotated[Tenant, Depends(tenant)]
-
-
-class Payment(BaseModel, extra="forbid"):
-    amount: Money
 
 
 class Invoice(BaseModel):
@@ -84,9 +82,10 @@ async def issue_invoice(caller: Caller, id: UUID, order: Order) -> Invoice:
     return await get_invoice(caller, id)
 
 
-@app.put("/invoices/{id}/payments/{reference:path}")
-async def report_payment(caller: Caller, id: UUID, reference: Text, body: Payment) -> Invoice:
-    stream, payment = rules.invoice_stream(caller.name, id), PaymentReceived(reference, body.amount)
+@app.post("/invoices/{id}/payments")
+async def report_payment(caller: Caller, id: UUID, payment: PaymentReceived) -> Invoice:
+    """The event is the request's body. Its reference makes the request safe to repeat."""
+    stream = rules.invoice_stream(caller.name, id)
     await caller.db.decide(stream, rules.INVOICE, lambda invoice: rules.pay(invoice, stream, payment))
     return await get_invoice(caller, id)
 
@@ -134,6 +133,7 @@ STATUS = {
     firn.DeletedError: 410,
     firn.DeletedSinceError: 410,
     firn.TombstonedError: 410,
+    firn.InvalidError: 422,  # by a rule of the schema that a model does not check
     # Each request is safe to repeat.
     firn.ConflictError: 503,  # too many callers at once
     firn.UnavailableError: 503,

@@ -37,11 +37,15 @@ class Invoice:
     payments: dict[str, Decimal] = field(default_factory=dict)  # by reference
 
 
+def total(order: Order) -> Decimal:
+    return sum((line.quantity * line.price for line in order.lines), Decimal(0))
+
+
 def evolve(invoice: Invoice, event: Event[InvoiceEvent]) -> Invoice:
     match event.data:
         case InvoiceIssued(order=order):
-            invoice.issued, invoice.owed = True, order.total
-        case PaymentReceived(reference, amount):
+            invoice.issued, invoice.owed = True, total(order)
+        case PaymentReceived(reference=reference, amount=amount):
             invoice.payments[reference] = amount
             invoice.owed -= amount
     return invoice
@@ -65,8 +69,8 @@ def issue(last_number: int, tenant: str, id: UUID, order: Order) -> Iterator[Par
     The invoice comes first: a repeated command is found by its first event, and old numbers may be trimmed.
     """
     stream, number = invoice_stream(tenant, id), last_number + 1
-    yield NewEvent(stream, InvoiceIssued(id, number, order), expect="none")
-    yield NewEvent(numbers_stream(tenant), NumberTaken(number))
+    yield NewEvent(stream, InvoiceIssued(id=id, number=number, order=order), expect="none")
+    yield NewEvent(numbers_stream(tenant), NumberTaken(number=number))
     yield deadline(stream, order.due, level=1)
 
 
@@ -88,10 +92,10 @@ def pay(invoice: Invoice, stream: str, payment: PaymentReceived) -> Iterator[Par
 def remind(invoice: Invoice, stream: str, level: int) -> Iterator[Part]:
     if invoice.owed == 0:  # it was paid after the deadline had fired
         return
-    yield NewEvent(stream, ReminderIssued(level, invoice.owed))
+    yield NewEvent(stream, ReminderIssued(level=level, owed=invoice.owed))
     if level < REMINDERS_MAX:
         yield deadline(stream, BETWEEN_REMINDERS, level + 1)
 
 
 def deadline(stream: str, due: datetime | timedelta, level: int) -> SetSchedule:
-    return SetSchedule(f"{stream}/dunning", due, [NewEvent(stream, PaymentOverdue(level))])
+    return SetSchedule(f"{stream}/dunning", due, [NewEvent(stream, PaymentOverdue(level=level))])

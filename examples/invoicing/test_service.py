@@ -83,8 +83,14 @@ def issue(tenant: httpx.Client, **changes: str) -> Any:
     return tenant.put(f"/invoices/{uuid4()}", json=order(**changes)).raise_for_status().json()
 
 
+def payment(amount: object) -> Any:
+    return {"reference": "bank-1", "amount": amount}
+
+
 def test_the_definitions() -> None:
     subprocess.run([binary(), "test", HERE / "definitions"], check=True)
+    types = ["types", HERE / "definitions", "--out", HERE / "events.py", "--pydantic", "--check"]
+    subprocess.run([binary(), *map(str, types)], check=True)
 
 
 def test_numbers_have_no_gaps_in_a_race(acme: httpx.Client) -> None:
@@ -101,12 +107,12 @@ def test_a_repeated_request_takes_no_number(acme: httpx.Client) -> None:
 
 
 def test_a_payment_counts_once(acme: httpx.Client) -> None:
-    path = f"/invoices/{issue(acme)['id']}/payments/bank-1"
+    path = f"/invoices/{issue(acme)['id']}/payments"
     with ThreadPoolExecutor(4) as banks:
-        answers = banks.map(lambda _: acme.put(path, json={"amount": "0.20"}), range(4))
+        answers = banks.map(lambda _: acme.post(path, json=payment("0.20")), range(4))
     assert [answer.json()["owed"] for answer in answers] == ["20.09"] * 4
-    assert acme.put(path, json={"amount": "0.30"}).status_code == 409
-    assert acme.put(f"/invoices/{uuid4()}/payments/bank-1", json={"amount": "1"}).status_code == 404
+    assert acme.post(path, json=payment("0.30")).status_code == 409
+    assert acme.post(f"/invoices/{uuid4()}/payments", json=payment("1")).status_code == 404
 
 
 @pytest.mark.parametrize(
@@ -129,10 +135,10 @@ def test_a_careless_order_is_refused(acme: httpx.Client, change: Any) -> None:
 
 
 def test_what_a_bank_may_send(acme: httpx.Client) -> None:
-    path = f"/invoices/{issue(acme)['id']}/payments/2027%2F1"
-    for body in ('{"amount": NaN}', '{"amount": 5, "currency": "JPY"}'):
-        assert acme.put(path, content=body).status_code == 422
-    assert acme.put(path, json={"amount": 1}).json()["owed"] == "19.29"
+    path = f"/invoices/{issue(acme)['id']}/payments"
+    for amount in ("NaN", '5, "currency": "JPY"', "0.001", "1.000000000000000001"):
+        assert acme.post(path, content=f'{{"reference": "2027/1", "amount": {amount}}}').status_code == 422
+    assert acme.post(path, content='{"reference": "2027/1", "amount": 1.00}').json()["owed"] == "19.29"
 
 
 def test_requests_after_events_were_removed(service: Service, acme: httpx.Client) -> None:
@@ -145,7 +151,7 @@ def test_requests_after_events_were_removed(service: Service, acme: httpx.Client
     assert acme.put(kept, json=order()).json()["number"] == 1
     assert acme.put(deleted, json=order()).status_code == 409
     assert acme.put(erased, json=order()).status_code == 409
-    assert acme.put(f"{erased}/payments/bank-1", json={"amount": 1}).status_code == 410
+    assert acme.post(f"{erased}/payments", json=payment(1)).status_code == 410
     assert issue(acme)["number"] == 4
 
 
@@ -187,5 +193,5 @@ def test_an_overdue_invoice_gets_a_reminder(service: Service, acme: httpx.Client
         assert acme.get(path).json()["reminders"] == 1
 
         assert db.schedule(f"{reminder.stream}/dunning").state == "pending"
-        acme.put(f"{path}/payments/bank-1", json={"amount": "20.29"}).raise_for_status()
+        acme.post(f"{path}/payments", json=payment("20.29")).raise_for_status()
         assert db.schedule(f"{reminder.stream}/dunning").state == "cancelled"

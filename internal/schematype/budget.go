@@ -6,6 +6,9 @@ import "slices"
 // option, a field or a value that is combined, and allocates a few hundred bytes at most.
 const stepsMax = 300_000
 
+// TooComplex is the Unknown of a schema that takes more steps.
+var TooComplex = &Type{}
+
 // spend reports whether the work may continue.
 func (r *reducer) spend(steps int) bool {
 	r.stepsLeft -= steps
@@ -20,7 +23,7 @@ func (r *reducer) spendOn(texts ...string) bool {
 // schema declares.
 func (r *reducer) result(t *Type) *Type {
 	if r.visit(t, map[*Type]bool{}); r.stepsLeft < 0 {
-		return Of(Unknown)
+		return TooComplex
 	}
 	return t
 }

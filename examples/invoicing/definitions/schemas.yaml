@@ -1,4 +1,4 @@
-# Tenants have tokens of their own, so the store checks events too, whichever program appends them.
+# The only description of the events. The store checks them against it, and events.py is generated from it.
 type: NumberTaken
 category: numbers
 schema:
@@ -17,25 +17,7 @@ schema:
   properties:
     id: {type: string, format: uuid}
     number: {type: integer, minimum: 1}
-    order:
-      type: object
-      required: [customer, due, lines]
-      additionalProperties: false
-      properties:
-        customer: {type: string, minLength: 1, maxLength: 200}
-        due: {type: string, format: date-time}
-        lines:
-          type: array
-          minItems: 1
-          maxItems: 100
-          items:
-            type: object
-            required: [article, quantity, price]
-            additionalProperties: false
-            properties:
-              article: {type: string, minLength: 1, maxLength: 200}
-              quantity: {type: integer, minimum: 1, maximum: 1000}
-              price: {type: number, exclusiveMinimum: 0, exclusiveMaximum: 100000000, multipleOf: 0.01}
+    order: {$ref: "parts.json#/$defs/order"}
 ---
 type: PaymentReceived
 category: invoice
@@ -44,8 +26,8 @@ schema:
   required: [reference, amount]
   additionalProperties: false
   properties:
-    reference: {type: string, minLength: 1, maxLength: 200}
-    amount: {type: number, exclusiveMinimum: 0, multipleOf: 0.01}
+    reference: {$ref: "parts.json#/$defs/text"}
+    amount: {$ref: "parts.json#/$defs/money"}
 ---
 type: PaymentOverdue
 category: invoice

@@ -27,6 +27,9 @@ func startBrowser(t *testing.T) context.Context {
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.DisableGPU, chromedp.StartTimeout(patience),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("no-sandbox", os.Geteuid() == 0),
 		chromedp.Flag("font-render-hinting", "none"), chromedp.Env("TZ=Asia/Kolkata"))
+	// Chromium drops the keys that come before a page's first frame, which a busy machine draws long after the load.
+	options = append(options, chromedp.Flag("allow-pre-commit-input", true),
+		chromedp.Flag("disable-features", "Translate,PaintHolding,DropInputEventsWhilePaintHolding"))
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, _ = chromedp.NewContext(ctx)
 	messages, done := chromedp.Console(ctx), make(chan struct{})
@@ -74,7 +77,8 @@ func (b tab) until(format string, args ...any) {
 			return
 		}
 	}
-	b.Fatalf("never true: %s\n%.2000s", condition, eval[string](b, `location + "\n" + document.body.innerText`))
+	b.Fatalf("never true: %s\n%.2000s", condition, eval[string](b,
+		"`${location}\\nfocus: #${document.activeElement.id} with ${document.activeElement.value}\\n${document.body.innerText}`"))
 }
 
 func (b tab) sees(selector, text string) {
