@@ -23,7 +23,8 @@ from firn.projection.psycopg import AsyncPsycopg, Psycopg
 from firn.projection.sqlalchemy import SQLAlchemy
 from firn.projection.sqlite import SQLite
 
-DRIVERS = ["sqlite3", "sqlalchemy-sqlite", "psycopg", "psycopg-asyncio", "sqlalchemy-postgresql"]
+ALCHEMY_POSTGRES = ["sqlalchemy-psycopg", "sqlalchemy-psycopg2", "sqlalchemy-pg8000"]
+DRIVERS = ["sqlite3", "sqlalchemy-sqlite", "psycopg", "psycopg-asyncio", *ALCHEMY_POSTGRES]
 
 
 @dataclass
@@ -62,11 +63,22 @@ class Bench:
             self.db.run(async_pool.open())
             self._stack.callback(lambda: self.db.run(async_pool.close()))
             return AsyncPsycopg(async_pool)
-        address = "postgresql+psycopg://" if self.is_postgres else f"sqlite:///{self.path}"
+        return SQLAlchemy(self.engine())
+
+    def engine(self, **options: Any) -> sqlalchemy.Engine:
+        driver = self.driver.removeprefix("sqlalchemy-")
+        address = f"postgresql+{driver}://" if self.is_postgres else f"sqlite:///{self.path}"
         arguments = self.options if self.is_postgres else {}
-        engine = sqlalchemy.create_engine(address, connect_args=arguments, isolation_level="AUTOCOMMIT")
+        if driver == "pg8000":  # it does not read PGHOST and the like
+            with self.connect() as connection:
+                info = connection.info
+                arguments = {"user": info.user, "database": info.dbname, "startup_params": dict(self.options)}
+                arguments["unix_sock"] = f"{info.host}/.s.PGSQL.{info.port}"
+        engine = sqlalchemy.create_engine(
+            address, connect_args=arguments, isolation_level="AUTOCOMMIT", **options
+        )
         self._stack.callback(engine.dispose)
-        return SQLAlchemy(engine)
+        return engine
 
     @contextmanager
     def connect(self) -> Iterator[Any]:

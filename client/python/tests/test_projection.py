@@ -15,7 +15,7 @@ from uuid import uuid4
 import psycopg
 import pytest
 from cluster import free_addresses, until
-from projecting import DRIVERS, Bench
+from projecting import ALCHEMY_POSTGRES, DRIVERS, Bench
 from sqlalchemy import text
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
@@ -205,7 +205,7 @@ def test_a_commit_with_a_lost_answer_is_not_repeated(bench: Bench, db: Firn, nam
     assert (counts(bench), len(handled)) == ({"a": 2, "b": 2}, 4)
 
 
-@on("psycopg", "psycopg-asyncio", "sqlalchemy-postgresql")
+@on("psycopg", "psycopg-asyncio", *ALCHEMY_POSTGRES)
 def test_a_pool_of_lost_connections_takes_few_attempts(bench: Bench, db: Firn, name: str) -> None:
     bench.options["application_name"] = name
     database = bench._connect()
@@ -219,7 +219,7 @@ def test_a_pool_of_lost_connections_takes_few_attempts(bench: Bench, db: Firn, n
     assert counts(bench) == {"a": 2}
 
 
-@on("psycopg", "sqlalchemy-postgresql")
+@on("psycopg", *ALCHEMY_POSTGRES)
 def test_a_runner_that_hangs_in_a_transaction_is_replaced(
     bench: Bench, db: Firn, name: str, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -439,7 +439,7 @@ def orders(category: str, version: int, factor: int = 1) -> Projection[Session]:
     return projection
 
 
-@on("sqlalchemy-sqlite", "sqlalchemy-postgresql")
+@on("sqlalchemy-sqlite", "sqlalchemy-psycopg")
 def test_an_orm_is_rebuilt_in_place(bench: Bench, db: Firn, name: str) -> None:
     old = bench.start(orders(name, 1))
     bench.wait_for(
@@ -454,7 +454,7 @@ def test_an_orm_is_rebuilt_in_place(bench: Bench, db: Firn, name: str) -> None:
     assert bench.sql('SELECT * FROM "Order" ORDER BY 1') == [("a", 10), ("b", 20)]
 
 
-@on("sqlalchemy-sqlite", "sqlalchemy-postgresql")
+@on("sqlalchemy-sqlite", "sqlalchemy-psycopg")
 def test_an_orm_gives_the_same_rows_wherever_pages_end(bench: Bench, db: Firn, name: str) -> None:
     projection, kept = orders(name, 1), list[Order]()
 
@@ -518,7 +518,7 @@ def test_an_abandoned_build_is_reported_and_can_be_dropped(
     until(lambda: not bench.sql("SELECT 1 FROM sqlite_master WHERE name = 'counts_2'"))
 
 
-@on("psycopg")
+@on("psycopg", "sqlalchemy-pg8000")
 @pytest.mark.parametrize("locked", ["firn_projections", "counts_1"])
 def test_a_lock_takes_no_attempt_and_does_not_keep_it_from_stopping(
     bench: Bench,

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from cluster import until
-from projecting import Bench
+from projecting import ALCHEMY_POSTGRES, Bench
 
 from firn import Event, Firn, NewEvent, Projection, Tables
 from firn.projection import ProjectionError
@@ -83,7 +83,7 @@ def invoices(
         yield Invoices(Bench(getattr(request, "param", "psycopg"), url, tmp_path, stack), db, name)
 
 
-@pytest.mark.parametrize("invoices", ["psycopg", "sqlalchemy-postgresql"], indirect=True)
+@pytest.mark.parametrize("invoices", ["psycopg", *ALCHEMY_POSTGRES], indirect=True)
 def test_a_view_obeys_the_policies_of_the_setup(invoices: Invoices) -> None:
     invoices.deploy(ENABLE, OWN_ROWS)
     invoices.do("GRANT SELECT ON invoices, {t} TO {r}")

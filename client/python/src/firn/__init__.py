@@ -5,12 +5,13 @@ from ._async_client import AsyncFirn
 from ._classes import event
 from ._client import Firn
 from ._delivery import Delivery, NotNow, Park, RetryAfter
+from ._dump import dumps
 from ._erase import Erasure, ErasureFinding, ErasureGroup, ErasureType
 from ._events import Event, Query
 from ._fold import Fold
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
-from ._json import dumps, loads
+from ._json import loads
 from ._load import Decider
 from ._origin import caused_by, correlated
 from ._outstanding import EventStatus, Outstanding, StreamGroup, StreamSchedule

@@ -67,6 +67,8 @@ class Sets:
             yield tx
 
     async def create_own_tables(self) -> None:
+        async with self._begin() as tx:
+            await tx.check_error_codes()
         for name, statement in _OWN_OBJECTS.items():
             async with self._begin() as tx:
                 if await tx.exists(name):  # CREATE would need a privilege even so

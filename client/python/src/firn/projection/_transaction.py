@@ -1,11 +1,13 @@
 """What the runner needs of a transaction, whatever the driver."""
 
+import re
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from typing import Any, NamedTuple
 
 from . import _statements as sql
+from ._errors import ProjectionError
 
 _ABORTED, _IDLE, _NO_CURSOR, _LOCKED = "25P02", "25P03", "34000", "55P03"  # SQLSTATEs
 
@@ -39,6 +41,19 @@ class Transaction[T](ABC):
         found = await self.execute(sql.EXISTS_IN_POSTGRES if self.postgres else sql.EXISTS_IN_SQLITE, table)
         return bool(found.rows)
 
+    async def check_error_codes(self) -> None:
+        """Without codes, a wait for a lock would count against an event, and a switch might never end."""
+        await self.execute("SAVEPOINT firn_codes")
+        try:
+            await self.execute("SELECT firn_expects_this_error")
+        except Exception as error:
+            await self.execute("ROLLBACK TO firn_codes")  # it fails if the cause was a lost connection
+            if not (sqlstate(error) or _sqlite_code(error)):
+                raise ProjectionError(
+                    "the runner cannot read the code of this driver's errors;"
+                    " use psycopg, psycopg2, pg8000 or sqlite3, and do not replace their errors"
+                ) from error
+
     @asynccontextmanager
     async def lend(self, views: Sequence[str] = ()) -> AsyncIterator[None]:
         """Surrounds the application's code, which must neither commit nor use one of the views."""
@@ -67,16 +82,35 @@ def used_view(view: str) -> Exception:
     return RuntimeError(f"{view} is the view of the tables that serve; write tables[{view!r}] instead")
 
 
+def _of_driver(error: BaseException) -> Any:
+    return getattr(error, "orig", None) or error  # SQLAlchemy wraps the driver's error
+
+
+def _fields(error: BaseException) -> dict[str, str]:
+    """pg8000 gives the fields of PostgreSQL's message as a dict."""
+    return next((arg for arg in _of_driver(error).args if isinstance(arg, dict)), {})
+
+
 def sqlstate(error: BaseException) -> str | None:
-    cause = getattr(error, "orig", error)  # SQLAlchemy wraps the driver's error
-    return getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None)
+    cause = _of_driver(error)
+    return getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None) or _fields(error).get("C")
+
+
+def _sqlite_code(error: BaseException) -> str:
+    return getattr(_of_driver(error), "sqlite_errorname", "")
+
+
+def message_of(error: BaseException) -> str:
+    return _fields(error).get("M") or str(_of_driver(error)).partition("\nCONTEXT:")[0]
 
 
 def describe(error: BaseException) -> str:
-    hint = "; if a handler computes for so long, raise `takeover`" if sqlstate(error) == _IDLE else ""
+    may_be_idle = sqlstate(error) == _IDLE or getattr(error, "connection_invalidated", False)
+    hint = "; if a handler has computed for long, raise `takeover`" if may_be_idle else ""
+    if re.search("adapt type|not JSON serializable|syntax for type json", str(error)):  # few have a code
+        hint = "; to store a value as JSON, pass firn.dumps(value)"
     return f"{type(error).__name__}: {error}{hint}"
 
 
 def is_locked(error: BaseException) -> bool:
-    code = getattr(getattr(error, "orig", error), "sqlite_errorname", "")
-    return sqlstate(error) == _LOCKED or code.startswith("SQLITE_BUSY")
+    return sqlstate(error) == _LOCKED or _sqlite_code(error).startswith("SQLITE_BUSY")

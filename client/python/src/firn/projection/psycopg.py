@@ -10,6 +10,7 @@ from psycopg.rows import tuple_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
 from ._database import AsyncDatabase, Database
+from ._json_values import extended_psycopg
 from ._transaction import Result, Transaction
 
 __all__ = ["AsyncPsycopg", "Psycopg"]
@@ -29,7 +30,7 @@ class Psycopg(Database[Connection[Any]]):
             autocommit = connection.autocommit  # after a handler's ROLLBACK, it would commit each statement
             try:
                 connection.set_autocommit(False)
-                with connection.transaction():
+                with connection.transaction(), extended_psycopg(connection):
                     yield _Transaction(connection)
             finally:
                 if connection.closed:  # after a restart all are, and each would use up an attempt
@@ -55,7 +56,8 @@ class AsyncPsycopg(AsyncDatabase[AsyncConnection[Any]]):
             try:
                 await connection.set_autocommit(False)
                 async with connection.transaction():
-                    yield _AsyncTransaction(connection)
+                    with extended_psycopg(connection):
+                        yield _AsyncTransaction(connection)
             finally:
                 if connection.closed:
                     await self._pool.check()
