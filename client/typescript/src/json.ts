@@ -32,6 +32,11 @@ export class Decimal {
     return this.digits;
   }
 
+  /** The package pg sends this as a parameter. */
+  toPostgres(): string {
+    return this.digits;
+  }
+
   /** The nearest `number`. */
   valueOf(): number {
     return Number(this.digits);

@@ -3,8 +3,10 @@
 import type { Client, Pool, PoolClient } from "pg";
 import { InvalidError } from "../errors.js";
 import * as sql from "./statements.js";
+import { withExactValues } from "./values.js";
 
 const [aborted, idle, noCursor, locked] = ["25P02", "25P03", "34000", "55P03"]; // SQLSTATEs
+const badText = "22P02";
 
 const ended =
   "the transaction was rolled back, but the handler continued; throw the error, or put a statement that may fail into a savepoint";
@@ -28,9 +30,12 @@ export function describe(error: unknown): string {
     const detail = (link as { detail?: unknown } | undefined)?.detail; // of PostgreSQL
     return typeof detail === "string" ? `${link}: ${detail}` : String(link);
   });
-  const hint =
-    sqlState(error) === idle ? "; if a handler computes for so long, raise takeover" : "";
-  return parts.join(": ") + hint;
+  if (sqlState(error) === idle) {
+    return `${parts.join(": ")}; if a handler computes for so long, raise takeover`;
+  }
+  const isBadJson = sqlState(error) === badText && /\bjson/.test(parts.join());
+  const hint = "; to store an array or a string as JSON, pass stringifyJson(value)";
+  return parts.join(": ") + (isBadJson ? hint : "");
 }
 
 export function isLocked(error: unknown): boolean {
@@ -120,7 +125,11 @@ export class Transaction {
           "only the runner may begin or end the transaction of a projection; use a savepoint",
         );
       }
-      const result: unknown = Reflect.apply(this.#client.query, this.#client, args);
+      const result: unknown = Reflect.apply(
+        this.#client.query,
+        this.#client,
+        withExactValues(args),
+      );
       return result instanceof Promise ? this.#track(result) : result;
     };
     await this.rows(sql.forbidCommit);
