@@ -1,7 +1,6 @@
 package projection
 
 import (
-	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
@@ -10,8 +9,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"github.com/firndb/firn"
 )
 
 // blame is what the failure of a handler is held against. If there are several
@@ -94,24 +91,6 @@ func blamed(err error) blame {
 		return databaseBlamed
 	}
 	return eventBlamed
-}
-
-var errNoCodes = firn.Errorf(firn.ErrInvalid, "the runner cannot read the code of this driver's errors; use a driver such as pgx or modernc.org/sqlite, and wrap its errors with %%w")
-
-// checkCodes provokes an error. Without codes, a full disk would count against an event.
-func checkCodes(ctx context.Context, db *sql.DB) error {
-	conn, err := db.Conn(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	if _, err := conn.ExecContext(ctx, `SELECT firn_expects_this_error`); sqlState(err) != "" || sqliteCode(err) != 0 {
-		return nil
-	}
-	if _, err := conn.ExecContext(ctx, `SELECT 1`); err != nil { // a lost connection has no code either
-		return err
-	}
-	return errNoCodes
 }
 
 // sqlState returns the SQLSTATE of an error of PostgreSQL, or "". The drivers pgx

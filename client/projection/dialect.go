@@ -17,16 +17,19 @@ const (
 )
 
 // ask asks the database which kind it is. The type of the driver does not say,
-// because programs wrap drivers, for example to trace them.
+// because programs wrap drivers, for example to trace them. One question fails,
+// and must do so with a code: without codes, a full disk would count against an event.
 func ask(ctx context.Context, db *sql.DB) (dialect, error) {
 	var version string
 	err := db.QueryRowContext(ctx, `SELECT version()`).Scan(&version)
-	if err == nil {
-		return postgres, nil
-	}
 	other := db.QueryRowContext(ctx, `SELECT sqlite_version()`).Scan(&version)
-	if other == nil {
+	switch {
+	case err == nil && sqlState(other) != "":
+		return postgres, nil
+	case other == nil && sqliteCode(err) != 0:
 		return sqlite, nil
+	case err == nil || other == nil:
+		return 0, fmt.Errorf("the runner cannot read the code of the error %q; use a driver such as pgx or modernc.org/sqlite", errors.Join(err, other))
 	}
 	return 0, fmt.Errorf("the database is neither PostgreSQL nor SQLite, or does not respond: %w", errors.Join(err, other))
 }

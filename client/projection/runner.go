@@ -165,7 +165,7 @@ func (r *Runner) patiently(ctx context.Context, do func() error) error {
 	for failures := 1; ; failures++ {
 		err := do()
 		switch {
-		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded), errors.Is(err, errInPlace), errors.Is(err, errMisspelt), errors.Is(err, errNoCodes):
+		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded), errors.Is(err, errInPlace), errors.Is(err, errMisspelt):
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)

@@ -80,9 +80,6 @@ func (r *Runner) createTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := checkCodes(ctx, r.db); err != nil {
-		return err
-	}
 	missing := []string{createSets, createOneServes, createFailed, createStamps}
 	if kind == postgres {
 		// Only the table's owner may run CREATE INDEX, even if the index exists.

@@ -3,10 +3,7 @@ package projection
 import (
 	"context"
 	"database/sql"
-	"slices"
 	"strings"
-
-	"github.com/firndb/firn"
 )
 
 // Tx is the transaction of one batch of events, for handlers. In its
@@ -64,7 +61,6 @@ func (t *Tx) SQL() *sql.Tx {
 
 // ExecContext is like [sql.Tx.ExecContext].
 func (t *Tx) ExecContext(ctx context.Context, query string, args ...any) (result sql.Result, err error) {
-	args = t.bound(args)
 	err = t.run(ctx, query, func(s *statement) (err error) {
 		if s.prepared == nil {
 			result, err = t.tx.ExecContext(ctx, s.text, args...)
@@ -79,7 +75,6 @@ func (t *Tx) ExecContext(ctx context.Context, query string, args ...any) (result
 // QueryContext is like [sql.Tx.QueryContext]. Close the rows before the next
 // statement.
 func (t *Tx) QueryContext(ctx context.Context, query string, args ...any) (rows *sql.Rows, err error) {
-	args = t.bound(args)
 	err = t.run(ctx, query, func(s *statement) (err error) {
 		if s.prepared == nil {
 			rows, err = t.tx.QueryContext(ctx, s.text, args...)
@@ -93,7 +88,6 @@ func (t *Tx) QueryContext(ctx context.Context, query string, args ...any) (rows 
 
 // QueryRowContext is like [sql.Tx.QueryRowContext].
 func (t *Tx) QueryRowContext(ctx context.Context, query string, args ...any) (row *sql.Row) {
-	args = t.bound(args)
 	t.run(ctx, query, func(s *statement) error {
 		if s.prepared == nil {
 			row = t.tx.QueryRowContext(ctx, s.text, args...)
@@ -126,17 +120,6 @@ func (t *Tx) text(query string) string {
 		return numbered(query)
 	}
 	return query
-}
-
-// bound gives SQLite each ID as text, since its drivers refuse arrays.
-func (t *Tx) bound(args []any) []any {
-	for i, arg := range args {
-		if id, ok := arg.(firn.ID); ok && t.db == sqlite {
-			args = slices.Clone(args)
-			args[i] = id.String()
-		}
-	}
-	return args
 }
 
 // statement returns a statement, which is prepared from its second use on.

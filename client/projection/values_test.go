@@ -41,7 +41,7 @@ func TestValuesArriveWhole(t *testing.T) {
 				return err
 			}
 			_, err := tx.ExecContext(ctx, `INSERT INTO {bills} VALUES ($1, $2, $3, $4, $5)`,
-				e.Position, e.ID, bill.Total, e.Occurred, string(e.Data))
+				e.Position, e.ID.String(), bill.Total, e.Occurred, string(e.Data))
 			return err
 		},
 	}
@@ -86,7 +86,7 @@ func TestDriverWithoutErrorCodes(t *testing.T) {
 	db := sql.OpenDB(codeless{connect(t, dsn).Driver(), dsn})
 	t.Cleanup(func() { db.Close() })
 	err := runner(t, db, firn.Memory(), counting(everything), quick).Rebuild(t.Context())
-	if !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "cannot read the code") {
+	if err == nil || !strings.Contains(err.Error(), "cannot read the code") {
 		t.Errorf("the runner returned %v", err)
 	}
 }

@@ -2,7 +2,7 @@
 
 import sqlite3
 from collections.abc import Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from decimal import Decimal
@@ -98,18 +98,16 @@ def normal(bench: Bench, column: str, text: str) -> Any:
 
 
 @on(*DRIVERS)
+@pytest.mark.filterwarnings("ignore:The default date.* adapter is deprecated")
 def test_single_values(bench: Bench, name: str) -> None:
-    cases: list[tuple[str, object, str]] = [
-        ("text", Decimal("19.90"), "19.90"),
-        ("bigint", 2**63 - 1, str(2**63 - 1)),
-        ("date", DAY, "1850-03-01"),
-        ("uuid", ID, str(ID)),
-    ]
+    cases: list[tuple[str, object, str]] = [("bigint", 2**63 - 1, str(2**63 - 1))]
     if bench.is_postgres:
+        cases += [("text", Decimal("19.90"), "19.90"), ("date", DAY, "1850-03-01"), ("uuid", ID, str(ID))]
         cases += [("numeric", number, str(number)) for number in (Decimal("19.90"), LONG, BIG)]
         cases += [("numeric[]", [LONG], f"{{{LONG}}}"), ("timestamptz", AT, "0050-03-01T10:00:00.123456")]
     else:
-        cases += [("numeric", Decimal("19.90"), "19.9"), ("text", AT, "0050-03-01 12:00:00.123456+02:00")]
+        cases += [("text", str(value), str(value)) for value in (Decimal("19.90"), LONG, BIG)]
+        cases += [("text", AT, "0050-03-01 12:00:00.123456+02:00"), ("date", DAY, "1850-03-01")]
     for column, value, expected in cases:
         assert store(bench, name, column, lambda _, value=value: value) == [expected]
 
@@ -123,8 +121,6 @@ def test_data_as_json(bench: Bench, name: str, events: Any) -> None:
     if bench.driver in ALCHEMY:
         typed = JSONB if bench.is_postgres else sa.JSON
         assert store(bench, name, column, lambda event: event.data, events, typed) == expected
-    if bench.driver in SQLITE:
-        assert store(bench, name, column, lambda event: event.data, events) == expected
     if bench.driver.startswith("psycopg"):
         assert store(bench, name, "jsonb", lambda event: Jsonb(event.data), events) == expected
         assert store(bench, name, "json", lambda event: Json(event.data), events) == [STORED]
@@ -146,13 +142,18 @@ def test_data_that_the_driver_cannot_send_names_the_remedy(bench: Bench, name: s
 
 
 @on(*SQLITE)
-@pytest.mark.parametrize("number", [LONG, BIG, Decimal("1e400")])
-def test_sqlite_rounds_no_number(bench: Bench, name: str, number: object) -> None:
-    for typed in [None] if bench.driver == "sqlite3" else [None, sa.Numeric]:
-        with pytest.raises(HandlerError, match=r"pass str\(value\), and make the column TEXT"):
-            store(bench, name, "numeric", lambda _: number, typed=typed)
-        bench.sql("UPDATE firn_projections SET state = 'retired'")
-    assert store(bench, name, "text", lambda _: str(number)) == [str(number)]
+@pytest.mark.parametrize("value", [Decimal("19.90"), LONG, BIG, ID, {"total": LONG}, Line(LONG, BIG)])
+def test_what_sqlite_has_no_type_for_names_the_remedy(bench: Bench, name: str, value: object) -> None:
+    """Bound as text, a number would be rounded by the affinity of any column but TEXT."""
+    with pytest.raises(HandlerError, match=r"use a TEXT column, and pass str\(value\), or firn\.dumps"):
+        store(bench, name, "numeric", lambda _: value)
+
+
+@on("sqlalchemy-sqlite")
+@pytest.mark.parametrize("number", [LONG, 2**53 + 1, Decimal("1e400")])
+def test_numeric_rounds_no_number_on_sqlite(bench: Bench, name: str, number: object) -> None:
+    with pytest.raises(HandlerError, match="SQLite would round this number; use a TEXT column"):
+        store(bench, name, "numeric", lambda _: number, typed=sa.Numeric)
 
 
 @on("sqlalchemy-sqlite")
@@ -196,34 +197,6 @@ def test_the_orm(bench: Bench, name: str) -> None:
 
     bench.db.rebuild_projection(projection, bench.database)
     assert bench.sql("SELECT CAST(data AS TEXT) FROM bills") == [(STORED,)] * 6
-
-
-@on("sqlite3")
-def test_each_way_to_bind_in_sqlite3(bench: Bench, name: str) -> None:
-    setup = bench.handler(lambda tables: [f"CREATE TABLE {tables['kept']} (v TEXT)"])
-    projection = Projection("kept", category=name, tables="kept", setup=setup, attempts=1)
-
-    @projection.on(Billed)
-    def handle(tx: sqlite3.Connection, event: Event[Billed], tables: Tables) -> None:
-        insert, total = f"INSERT INTO {tables['kept']} VALUES ", event.data.total
-        for target in tx, tx.cursor():
-            target.execute(insert + "(:v)", {"v": total, "unused": LONG})
-            target.executemany(insert + "(?)", ((total,) for _ in range(2)))
-
-    bench.db.rebuild_projection(projection, bench.database)
-    assert bench.sql("SELECT v FROM kept") == [("19.90",)] * 6
-    with closing(sqlite3.connect(":memory:")) as other, pytest.raises(sqlite3.ProgrammingError):
-        other.execute("SELECT ?", [LONG])
-
-
-@on(*SQLITE)
-def test_the_applications_adapters_of_sqlite3_come_first(
-    bench: Bench, name: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setitem(sqlite3.adapters, (Decimal, sqlite3.PrepareProtocol), lambda value: int(100 * value))
-    monkeypatch.setitem(sqlite3.adapters, (datetime, sqlite3.PrepareProtocol), lambda value: value.year)
-    assert store(bench, name, "text", lambda _: Decimal("19.90")) == ["1990"]
-    assert store(bench, name, "text", lambda _: AT.astimezone(UTC)) == ["50"]
 
 
 @on("psycopg")
@@ -284,7 +257,7 @@ def test_a_driver_without_error_codes_is_refused(bench: Bench, name: str) -> Non
     else:
         engine = bench.engine(creator=lambda: sqlite3.connect(bench.path, factory=Connection))
     bench.database = SQLAlchemy(engine)
-    with pytest.raises(ProjectionError, match=r"^the runner cannot read the code of this driver's errors"):
+    with pytest.raises(ProjectionError, match=r"^this driver's errors have no code; use "):
         store(bench, name, "text", lambda _: 1)
     with pytest.raises(Exception, match="firn_projections"):
         bench.sql("SELECT * FROM firn_projections")

@@ -289,6 +289,7 @@ def test_a_long_reader_is_reported_and_stalls_nobody(
     until(lambda: invoices.visible() == 1)
 
 
+@pytest.mark.parametrize("invoices", ["psycopg", "sqlalchemy-pg8000"], indirect=True)
 def test_policies_that_bind_the_runner_must_admit_it(invoices: Invoices) -> None:
     invoices.bench.options["options"] += f" -c role={invoices.reader}_owner"
     invoices.bench.database = invoices.bench._connect()

@@ -1,19 +1,44 @@
-"""The package's `dumps`, which also takes what the classes of events decode to."""
+"""JSON of all that the client decodes, for the application and for the drivers of projections."""
 
-from . import _json
-from ._classes import is_declared
-from ._encode import _plain, encode_instance
-from ._misfit import Misfit
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from functools import cache, partial
+from typing import Any
+
+from . import _classes, _encode, _json, _misfit
 
 
 def dumps(value: object) -> str:
     """Encodes JSON as an append does: Decimal as a number, and an event's class with its stored names."""
-    if is_declared(type(value)):
-        return _json.dumps(encode_instance(value))
+    return dumps_after(_json.dumps, value)
+
+
+def dumps_after(encode: Callable[[Any], str], value: object) -> str:
+    """Encodes only what `encode` refuses, which may be the application's own choice."""
     try:
-        return _json.dumps(value)  # much faster, and enough for parsed JSON
+        return encode(value)
     except TypeError:
-        try:
-            return _json.dumps(_plain(value, ""))
-        except Misfit as misfit:
-            raise TypeError(str(misfit)) from None
+        is_event = _classes.is_declared(type(value))
+        with suppress(_misfit.Misfit):
+            return _json.dumps(_encode.encode_instance(value) if is_event else _encode._plain(value, ""))
+        raise
+
+
+@contextmanager
+def exact_json_in_psycopg(adapters: Any) -> Iterator[None]:
+    """The application shares the connection, so it gets its own dumpers back."""
+    from psycopg.types.json import Json, Jsonb
+
+    former = [(cls, adapters.get_dumper(cls, form)) for cls in (Json, Jsonb) for form in "bts"]  # %s last
+    for cls, dumper in former:
+        adapters.register_dumper(cls, _exact_dumper(dumper))
+    try:
+        yield
+    finally:
+        for cls, dumper in former:
+            adapters.register_dumper(cls, dumper)
+
+
+@cache
+def _exact_dumper(base: Any) -> type:
+    return type(base.__name__, (base,), {"_dumps": staticmethod(partial(dumps_after, base._dumps))})

@@ -30,12 +30,11 @@ export function describe(error: unknown): string {
     const detail = (link as { detail?: unknown } | undefined)?.detail; // of PostgreSQL
     return typeof detail === "string" ? `${link}: ${detail}` : String(link);
   });
-  if (sqlState(error) === idle) {
-    return `${parts.join(": ")}; if a handler computes for so long, raise takeover`;
-  }
+  const hint =
+    sqlState(error) === idle ? "; if a handler computes for so long, raise takeover" : "";
   const isBadJson = sqlState(error) === badText && /\bjson/.test(parts.join());
-  const hint = "; to store an array or a string as JSON, pass stringifyJson(value)";
-  return parts.join(": ") + (isBadJson ? hint : "");
+  const remedy = "; to store an array or a string as JSON, pass stringifyJson(value)";
+  return parts.join(": ") + (isBadJson ? remedy : hint);
 }
 
 export function isLocked(error: unknown): boolean {

@@ -3,48 +3,29 @@
 import { isObject, stringifyJson } from "../json.js";
 import { formatTime } from "../time.js";
 
-/** pg would send `{}`, which is also JSON. With the form feed, only an array column accepts it. */
-const emptyArray = "{\f}";
-
 /** Takes and returns the arguments of `query`. The caller's own objects stay as they are. */
-export function withExactValues(args: unknown[]): unknown[] {
-  const [config, values, ...rest] = args as [{ values?: unknown; submit?: unknown }, ...unknown[]];
-  if (config?.submit) return args;
-  if (Array.isArray(values)) return [config, exactValues(values), ...rest];
-  if (!Array.isArray(config?.values)) return args;
-  const value = exactValues(config.values);
-  return [Object.create(config, { values: { value, enumerable: true } }), ...args.slice(1)];
+export function withExactValues([config, ...rest]: [unknown, ...unknown[]]): unknown[] {
+  if (Array.isArray(rest[0])) return [config, rest[0].map(parameter), ...rest.slice(1)];
+  const { values, submit } = Object(config);
+  if (submit || !Array.isArray(values)) return [config, ...rest];
+  return [Object.create(Object(config), { values: { value: values.map(parameter) } }), ...rest];
 }
 
-function exactValues(values: unknown[]): unknown[] {
-  return values.map((value) => (Array.isArray(value) && !value.length ? emptyArray : exact(value)));
-}
+/** pg would send an empty array as `{}`, which JSON takes for an object. It refuses a form feed. */
+const parameter = (value: unknown) =>
+  Array.isArray(value) && !value.length ? "{\f}" : exact(value);
 
 function exact(value: unknown): unknown {
-  if (typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map(exact);
-  if (value instanceof Date) {
-    return { toPostgres: (prepare: (date: Date) => string) => exactTime(value, prepare(value)) };
-  }
+  if (value instanceof Date) return { toPostgres: exactTime.bind(null, value) };
   return isObject(value) && !("toPostgres" in value) ? stringifyJson(value) : value;
 }
 
-/**
- * Corrects pg's text, which is in the local zone. It lacks the microseconds, and the seconds that
- * offsets had before there were standard times. A text in UTC would shift a `timestamp` or a `date`.
- */
-function exactTime(date: Date, text: string): string {
-  const fraction = /\.\d{4,}/.exec(formatTime(date))?.[0];
-  return text.replace(/(\d\d)(\.\d+)([+-][\d:.]+)/, (_, seconds, millis, offset) => {
-    const isCut = Number(seconds) !== date.getUTCSeconds();
-    return seconds + (fraction ?? millis) + (isCut ? localOffset(date) : offset);
+/** Adds microseconds to pg's local time, and the seconds of old offsets. UTC would shift a `date`. */
+function exactTime(date: Date, prepare: (date: Date) => string): string {
+  return prepare(date).replace(/(\d\d)(\.\d+)([+-])(\d+:\d+)[.\d]*/, (_, s, ms, sign, offset) => {
+    const lost = (60 + (sign === "+" ? 1 : -1) * (s - date.getUTCSeconds())) % 60;
+    const fraction = /\.\d{4,}/.exec(formatTime(date))?.[0] ?? ms;
+    return s + fraction + sign + offset + (lost ? `:${String(lost).padStart(2, "0")}` : "");
   });
-}
-
-function localOffset(date: Date): string {
-  const wall = new Date(0);
-  wall.setUTCFullYear(date.getFullYear(), date.getMonth(), date.getDate());
-  wall.setUTCHours(date.getHours(), date.getMinutes(), date.getSeconds(), date.getMilliseconds());
-  const ms = wall.getTime() - date.getTime();
-  return (ms < 0 ? "-" : "+") + new Date(Math.abs(ms)).toISOString().slice(11, 19);
 }

@@ -15,6 +15,7 @@ ENDED = (
     "the transaction was rolled back, but the handler continued;"
     " raise the error, or put a statement that may fail into a savepoint"
 )
+IN_SQLITE = "; use a TEXT column, and pass str(value), or firn.dumps(value) for JSON"
 
 
 class Result(NamedTuple):
@@ -48,11 +49,8 @@ class Transaction[T](ABC):
             await self.execute("SELECT firn_expects_this_error")
         except Exception as error:
             await self.execute("ROLLBACK TO firn_codes")  # it fails if the cause was a lost connection
-            if not (sqlstate(error) or _sqlite_code(error)):
-                raise ProjectionError(
-                    "the runner cannot read the code of this driver's errors;"
-                    " use psycopg, psycopg2, pg8000 or sqlite3, and do not replace their errors"
-                ) from error
+            if not (sqlstate(error) or hasattr(error, "sqlite_errorname")):
+                raise ProjectionError("this driver's errors have no code; use psycopg or sqlite3") from error
 
     @asynccontextmanager
     async def lend(self, views: Sequence[str] = ()) -> AsyncIterator[None]:
@@ -82,35 +80,26 @@ def used_view(view: str) -> Exception:
     return RuntimeError(f"{view} is the view of the tables that serve; write tables[{view!r}] instead")
 
 
-def _of_driver(error: BaseException) -> Any:
-    return getattr(error, "orig", None) or error  # SQLAlchemy wraps the driver's error
-
-
-def _fields(error: BaseException) -> dict[str, str]:
-    """pg8000 gives the fields of PostgreSQL's message as a dict."""
-    return next((arg for arg in _of_driver(error).args if isinstance(arg, dict)), {})
+def pg8000_field(error: BaseException, letter: str) -> str | None:
+    args = getattr(getattr(error, "orig", error), "args", ())
+    return next((arg.get(letter) for arg in args if isinstance(arg, dict)), None)
 
 
 def sqlstate(error: BaseException) -> str | None:
-    cause = _of_driver(error)
-    return getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None) or _fields(error).get("C")
-
-
-def _sqlite_code(error: BaseException) -> str:
-    return getattr(_of_driver(error), "sqlite_errorname", "")
-
-
-def message_of(error: BaseException) -> str:
-    return _fields(error).get("M") or str(_of_driver(error)).partition("\nCONTEXT:")[0]
+    cause = getattr(error, "orig", error)  # SQLAlchemy wraps the driver's error
+    return getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None) or pg8000_field(error, "C")
 
 
 def describe(error: BaseException) -> str:
     may_be_idle = sqlstate(error) == _IDLE or getattr(error, "connection_invalidated", False)
     hint = "; if a handler has computed for long, raise `takeover`" if may_be_idle else ""
-    if re.search("adapt type|not JSON serializable|syntax for type json", str(error)):  # few have a code
+    if re.search("binding parameter|convert to SQLite", str(error)):  # these errors have no codes
+        hint = IN_SQLITE
+    elif re.search("adapt type|not JSON serializable|syntax for type json", str(error)):
         hint = "; to store a value as JSON, pass firn.dumps(value)"
     return f"{type(error).__name__}: {error}{hint}"
 
 
 def is_locked(error: BaseException) -> bool:
-    return sqlstate(error) == _LOCKED or _sqlite_code(error).startswith("SQLITE_BUSY")
+    code = getattr(getattr(error, "orig", error), "sqlite_errorname", "")
+    return sqlstate(error) == _LOCKED or code.startswith("SQLITE_BUSY")

@@ -5,7 +5,7 @@ from typing import Any
 
 from . import _statements as sql
 from ._errors import ProjectionError
-from ._transaction import Transaction, message_of, sqlstate
+from ._transaction import Transaction, pg8000_field, sqlstate
 
 _REFUSED = "FIRN1"  # a block refuses to drop a protection; only an operator can end that
 
@@ -46,4 +46,5 @@ async def _run(tx: Transaction[Any], block: str, tables: Sequence[str], number: 
     except Exception as error:
         if sqlstate(error) != _REFUSED:
             raise
-        raise ProjectionError(message_of(error)) from error
+        message = pg8000_field(error, "M") or str(getattr(error, "orig", error))
+        raise ProjectionError(message.partition("\nCONTEXT:")[0]) from error

@@ -9,8 +9,8 @@ from psycopg.pq import TransactionStatus
 from psycopg.rows import tuple_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
+from .._dump import exact_json_in_psycopg
 from ._database import AsyncDatabase, Database
-from ._json_values import extended_psycopg
 from ._transaction import Result, Transaction
 
 __all__ = ["AsyncPsycopg", "Psycopg"]
@@ -30,7 +30,7 @@ class Psycopg(Database[Connection[Any]]):
             autocommit = connection.autocommit  # after a handler's ROLLBACK, it would commit each statement
             try:
                 connection.set_autocommit(False)
-                with connection.transaction(), extended_psycopg(connection):
+                with connection.transaction(), exact_json_in_psycopg(connection.adapters):
                     yield _Transaction(connection)
             finally:
                 if connection.closed:  # after a restart all are, and each would use up an attempt
@@ -56,7 +56,7 @@ class AsyncPsycopg(AsyncDatabase[AsyncConnection[Any]]):
             try:
                 await connection.set_autocommit(False)
                 async with connection.transaction():
-                    with extended_psycopg(connection):
+                    with exact_json_in_psycopg(connection.adapters):
                         yield _AsyncTransaction(connection)
             finally:
                 if connection.closed:

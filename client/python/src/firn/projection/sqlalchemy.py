@@ -7,25 +7,22 @@ from contextlib import asynccontextmanager, nullcontext
 from copy import copy
 from datetime import UTC
 from decimal import Decimal
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
-from weakref import WeakKeyDictionary
 
-from sqlalchemy import TIMESTAMP, DateTime, Dialect, Engine, Float, Numeric, event, text
+from sqlalchemy import TIMESTAMP, DateTime, Engine, Float, Numeric, event, text
 from sqlalchemy.dialects.sqlite import DATETIME
 from sqlalchemy.orm import Session
 
+from .._dump import dumps_after, exact_json_in_psycopg
 from ._database import Database
-from ._json_values import extended, extended_psycopg
-from ._sqlite_values import bound, check_number
-from ._transaction import ENDED, Result, Transaction
+from ._transaction import ENDED, IN_SQLITE, Result, Transaction
 from .sqlite import SQLiteTransaction
 
 __all__ = ["SQLAlchemy"]
 
 # These replace AUTOCOMMIT, with which there would be no transaction.
 _ISOLATION = {"postgresql": "READ COMMITTED", "sqlite": "SERIALIZABLE"}
-_BEGUN, _IDLE = 2, 0  # as psycopg2 believes, and as PostgreSQL says
 
 
 class SQLAlchemy(Database[Session]):
@@ -48,64 +45,50 @@ class SQLAlchemy(Database[Session]):
         ):
             event.listen(connection, "begin", _refuse_another)
             driver: Any = session.connection().connection.driver_connection  # the session joins here
-            connection.dialect = self._dialect
-            if dialect == "sqlite":
-                event.listen(connection, "before_cursor_execute", _bind, retval=True)
-            elif self._dialect.driver == "psycopg2":
-                event.listen(connection, "before_cursor_execute", lambda *_: _refuse_autocommit(driver))
-            with extended_psycopg(driver) if self._dialect.driver == "psycopg" else nullcontext():
+            connection.dialect, name = self._dialect, self._engine.driver
+            if name == "psycopg2":
+                event.listen(connection, "before_cursor_execute", partial(_refuse_autocommit, driver))
+            with exact_json_in_psycopg(driver.adapters) if name == "psycopg" else nullcontext():
                 yield _InPostgres(session) if dialect == "postgresql" else _InSQLite(session, driver)
 
     @cached_property
-    def _dialect(self) -> Dialect:
-        """A copy, because only a dialect says how types are bound, and the application shares the engine's.
-
-        It is made after the first connection, from which a dialect learns about its server.
-        """
+    def _dialect(self) -> Any:
+        """A copy of the connected dialect, which says how types are bound. The application keeps its own."""
         dialect: Any = copy(self._engine.dialect)
-        dialect._type_memos = WeakKeyDictionary()
-        dialect._json_serializer = extended(dialect._json_serializer or json.dumps)
+        vars(dialect).pop("_type_memos", None)
+        dialect._json_serializer = partial(dumps_after, dialect._json_serializer or json.dumps)
         if dialect.name == "sqlite":
-            dialect.colspecs = dialect.colspecs | _SQLITE_TYPES
-        return dialect  # type: ignore[no-any-return]
+            exact = {Numeric: _Numeric, Float: Float, DateTime: _DateTime, TIMESTAMP: _DateTime}
+            dialect.colspecs = dialect.colspecs | exact
+        return dialect
 
 
 class _Numeric(Numeric[Any]):
-    """SQLAlchemy's own rounds each value to a float."""
-
-    def bind_processor(self, dialect: Dialect) -> Any:
-        def process(value: Any) -> float | None:
-            if isinstance(value, Decimal | int) and self.asdecimal:
-                check_number(value if self.scale is None else Decimal(f"{Decimal(value):.{self.scale}f}"))
+    def bind_processor(self, dialect: Any) -> Any:
+        def to_real(value: Any) -> float | None:
+            if self.asdecimal and isinstance(value, Decimal | int):
+                kept = Decimal(value if self.scale is None else f"{Decimal(value):.{self.scale}f}")
+                if Decimal(repr(float(kept))) != kept:
+                    raise ValueError(f"SQLite would round this number{IN_SQLITE}")
             return None if value is None else float(value)
 
-        return process
+        return to_real
 
 
 class _DateTime(DATETIME):
-    """SQLAlchemy's own drops the offset."""
-
-    def bind_processor(self, dialect: Dialect) -> Any:
-        process: Any = super().bind_processor(dialect)
-        return lambda value: process(value.astimezone(UTC) if getattr(value, "tzinfo", None) else value)
+    def bind_processor(self, dialect: Any) -> Any:
+        drop_offset: Any = super().bind_processor(dialect)
+        return lambda time: drop_offset(time.astimezone(UTC) if getattr(time, "tzinfo", None) else time)
 
 
-_SQLITE_TYPES = {Numeric: _Numeric, Float: Float, DateTime: _DateTime, TIMESTAMP: _DateTime}
-
-
-def _bind(_: object, __: object, statement: str, values: Any, ___: object, is_many: bool) -> Any:
-    has_rows = is_many and isinstance(values, list)  # an INSERT of several rows comes as one tuple
-    return statement, [bound(row) for row in values] if has_rows else bound(values)
+def _refuse_autocommit(driver: Any, *_: object) -> None:
+    """psycopg2 does not notice a handler's ROLLBACK, and would commit each further statement."""
+    if (driver.status, driver.get_transaction_status()) == (2, 0):  # STATUS_BEGIN, but idle
+        raise RuntimeError(ENDED)
 
 
 def _refuse_another(_: object) -> None:
     raise RuntimeError(ENDED)
-
-
-def _refuse_autocommit(driver: Any) -> None:
-    """psycopg2 does not notice a handler's ROLLBACK, and would commit each further statement."""
-    if driver.status == _BEGUN and driver.get_transaction_status() == _IDLE:
-        raise RuntimeError(ENDED)
 
 
 def _flush(session: Session) -> None:

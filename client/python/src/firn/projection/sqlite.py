@@ -8,7 +8,6 @@ from contextlib import asynccontextmanager
 
 from ._database import Database
 from ._errors import ProjectionError
-from ._sqlite_values import Connection
 from ._transaction import ENDED, Result, Transaction, used_view
 
 __all__ = ["SQLite"]
@@ -38,7 +37,7 @@ class SQLite(Database[sqlite3.Connection]):
             raise
 
     def _connect(self) -> sqlite3.Connection:
-        connection = self._thread.connection = sqlite3.connect(self._path, factory=Connection)
+        connection = self._thread.connection = sqlite3.connect(self._path)
         connection.execute("PRAGMA journal_mode = WAL")
         if self._configure:
             self._configure(connection)
