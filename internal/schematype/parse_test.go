@@ -58,7 +58,7 @@ func TestParse(t *testing.T) {
 		`{"allOf":[{"properties":{"a":true}},{"properties":{"b":true}}],"unevaluatedProperties":false}`:                    "{a?:unknown b?:unknown}",
 		`{"allOf":[{"properties":{"a":true},"additionalProperties":true}],"unevaluatedProperties":false}`:                  "{a?:unknown *:unknown}",
 		`{"allOf":[{"properties":{"a":true},"additionalProperties":false},{"properties":{"b":true}}]}`:                     "{a?:unknown}",
-		`{"properties":{"a":true},"anyOf":[{"required":["a"]},{"required":["b"]}]}`:                                        "{a?:unknown *:unknown}",
+		`{"properties":{"a":true},"anyOf":[{"required":["a"]},{"required":["b"]}]}`:                                        "{a?:unknown b?:unknown *:unknown}",
 		`{"type":"object","if":{"properties":{"a":{"const":1}}},"then":{"properties":{"b":{"const":1}},"required":["b"]}}`: "{a?:unknown b?:unknown *:unknown}",
 	} {
 		got, err := Parse([]byte(schema))
@@ -66,6 +66,32 @@ func TestParse(t *testing.T) {
 			t.Errorf("%s: %v", schema, err)
 		} else if describe(got) != want {
 			t.Errorf("%s:\ngot  %s\nwant %s", schema, describe(got), want)
+		}
+	}
+}
+
+func TestConditionsNameFields(t *testing.T) {
+	const firm = `"if":{"properties":{"kind":{"const":"firm"}}}`
+	const vat = `{"properties":{"vat":{"type":"string"}},"required":["vat"]}`
+	for keywords, want := range map[string]string{
+		`"allOf":[{` + firm + `,"then":` + vat + `}]`:                                                                     "{kind?:string vat?:unknown *:unknown}",
+		`"allOf":[{` + firm + `,"then":` + vat + `}],"unevaluatedProperties":false`:                                       "{kind?:string vat?:string}",
+		firm + `,"else":{"$ref":"#/$defs/v"},"$defs":{"v":` + vat + `}`:                                                   "{kind?:string vat?:unknown *:unknown}",
+		firm + `,"then":` + vat + `,"additionalProperties":false`:                                                         "{kind?:string}",
+		firm + `,"then":{"additionalProperties":true},"unevaluatedProperties":false`:                                      "{kind?:string *:unknown}",
+		firm + `,"then":{"properties":{"vat":false}}`:                                                                     "{kind?:string vat?:unknown *:unknown}",
+		`"dependentSchemas":{"kind":` + vat + `},"unevaluatedProperties":false`:                                           "{kind?:string vat?:string}",
+		`"dependentRequired":{"a":["b"]}`:                                                                                 "{kind?:string a?:unknown b?:unknown *:unknown}",
+		`"oneOf":[` + vat + `,{"properties":{"b":true}}],"unevaluatedProperties":false`:                                   "({kind?:string vat:string}|{kind?:string b?:unknown})",
+		`"anyOf":[` + vat + `,{"properties":{"b":true}}],"unevaluatedProperties":false`:                                   "({kind?:string vat:string *:unknown}|{kind?:string b?:unknown *:unknown})",
+		`"allOf":[{"properties":{"vat":true}}],` + firm + `,"then":` + vat + `,"unevaluatedProperties":false`:             "{kind?:string vat?:unknown}",
+		`"allOf":[{"properties":{"to":{"properties":{"a":true}}}}],` + firm + `,"then":{"properties":{"to":` + vat + `}}`: "{kind?:string to?:{a?:unknown vat?:unknown *:unknown} *:unknown}",
+	} {
+		got, err := Parse([]byte(`{"type":"object","properties":{"kind":{"type":"string"}},` + keywords + `}`))
+		if err != nil {
+			t.Errorf("%s: %v", keywords, err)
+		} else if describe(got) != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", keywords, describe(got), want)
 		}
 	}
 }

@@ -66,11 +66,15 @@ var (
 
 	// These mean something else in Pydantic, or can exceed its limit for a compiled pattern.
 	foreignToken = regexp.MustCompile(`^(\\[bBCQpP0-9<>]|\\x\{|\{\d*,?\d{4}|\[:|--)`)
+	dashAtClass  = regexp.MustCompile(`\[[^]]*\\[dwsDWS]-[^]]`)
 )
 
 // pydanticPattern rewrites one of Go's patterns for the regex library of Rust, or returns "". The two are
 // alike, but there \d, \w and \s are not limited to ASCII, and more characters need a backslash.
 func pydanticPattern(pattern string) string {
+	if dashAtClass.MatchString(pattern) {
+		return ""
+	}
 	var b strings.Builder
 	inClass := false
 	for _, token := range patternToken.FindAllString(pattern, -1) {

@@ -47,9 +47,10 @@ def test_the_module_is_up_to_date() -> None:
 
 def test_events_pass_their_schemas_and_come_back(shop: Firn) -> None:
     paid, closed = generated.OrderPaidV2(cents=5), generated.OrderClosed()
-    shop.append(NewEvent("order-1", paid), NewEvent("order-1", closed), NewEvent("wallet-1", "Noted", ["a"]))
+    noted = generated.Noted(["a"])
+    shop.append(NewEvent("order-1", paid), NewEvent("order-1", closed), NewEvent("wallet-1", noted))
     assert [e.data for e in shop.read("order-1", events=generated.OrderEvent)] == [PLACED, paid, closed]
-    assert [e.data for e in shop.read("wallet-1", events=generated.WalletEvent)] == [firn.UnknownType(["a"])]
+    assert [e.data for e in shop.read("wallet-1", events=generated.WalletEvent)] == [noted]
     stored = next(shop.read("order-1")).data
     assert (stored["from"], stored["note"], "labels" in stored) == ("ann", None, False)
 

@@ -8,7 +8,7 @@ schema:
   additionalProperties: false
   properties:
     id: {type: string, format: uuid}
-    from: {type: string, description: "Ends no comment: */ \"\"\" \\"}
+    from: {type: string, minLength: 1, pattern: "^\\S*$", description: "Ends no comment: */ \"\"\" \\"}
     date: {type: string, format: date}
     at: {type: string, format: date-time}
     total: {$ref: "#/$defs/money"}
@@ -18,7 +18,7 @@ schema:
         type: object
         required: [unit-price]
         additionalProperties: false
-        properties: {unit-price: {$ref: "#/$defs/money"}, weight: {type: number, format: double}}
+        properties: {unit-price: {$ref: "#/$defs/money"}, weight: {type: number, format: double, minimum: 0}}
     payment:
       oneOf:
         - {type: object, required: [kind], additionalProperties: false, properties: {kind: {const: cash}}}
@@ -72,15 +72,17 @@ constraints:
 type: Changed
 category: contact
 schema:
+  type: object
   properties:
     phone: {type: [string, "null"]}
     anything: true
     result:
+      type: object
       oneOf:
         - {required: [value], additionalProperties: false, properties: {value: {type: [string, "null"]}}}
         - {required: [error], additionalProperties: false, properties: {error: {type: string}}}
 ---
-{fold: contact, category: contact, state: {properties: {phone: {type: [string, "null"]}}}, on: {Changed: merge}}
+{fold: contact, category: contact, state: {type: object, properties: {phone: {type: [string, "null"]}}}, on: {Changed: merge}}
 ---
 {fold: wallet, category: wallet, on: {Closed: merge}}
 ---

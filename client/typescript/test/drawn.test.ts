@@ -107,11 +107,6 @@ function sameScalar(was: unknown, is: unknown, formats: unknown[]): boolean {
     if (isDouble && Number.isFinite(double)) return Object.is(double, Number(is.text));
     return was.exact === is.exact;
   }
-  if (typeof was === "string" && typeof is === "string") {
-    if (formats.includes("uuid") && was.toLowerCase() === is.toLowerCase()) return true;
-    const [first, second] = formats.includes("date-time") ? [was, is].map(nanoseconds) : [];
-    if (first !== undefined && second !== undefined) return Math.abs(Number(first - second)) < 1000;
-  }
   return was === is;
 }
 

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from . import _pydantic
-from ._classes import declaration_of, is_record
+from ._classes import declaration_of, is_declared, is_record
 from ._decode import annotations_of, decoder_of_class, exact_types
 from ._json import dumps, loads
 from ._misfit import Misfit, child
@@ -55,6 +55,11 @@ def encode_instance(instance: object) -> Any:
                 " round the value before you append, or remove the serializer"
             )
     return unserialized
+
+
+def encode_value(value: object) -> Any:
+    """Takes an event's instance, or any part of one."""
+    return encode_instance(value) if is_declared(type(value)) else _plain(value, "", _Way())
 
 
 def _root_of(value: object) -> Any:

@@ -1,15 +1,22 @@
 """Projections in PostgreSQL or SQLite with SQLAlchemy. Install `firndb[sqlalchemy]`, and a driver."""
 
+import json
 import re
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
+from copy import copy
+from datetime import UTC
+from decimal import Decimal
+from functools import cached_property, partial
 from typing import Any
 
-from sqlalchemy import Engine, event, text
+from sqlalchemy import TIMESTAMP, DateTime, Engine, Float, Numeric, event, text
+from sqlalchemy.dialects.sqlite import DATETIME
 from sqlalchemy.orm import Session
 
+from .._dump import dumps_after, exact_json_in_psycopg
 from ._database import Database
-from ._transaction import ENDED, Result, Transaction
+from ._transaction import ENDED, IN_SQLITE, Result, Transaction
 from .sqlite import SQLiteTransaction
 
 __all__ = ["SQLAlchemy"]
@@ -38,7 +45,46 @@ class SQLAlchemy(Database[Session]):
         ):
             event.listen(connection, "begin", _refuse_another)
             driver: Any = session.connection().connection.driver_connection  # the session joins here
-            yield _InPostgres(session) if dialect == "postgresql" else _InSQLite(session, driver)
+            connection.dialect, name = self._dialect, self._engine.driver
+            if name == "psycopg2":
+                event.listen(connection, "before_cursor_execute", partial(_refuse_autocommit, driver))
+            with exact_json_in_psycopg(driver.adapters) if name == "psycopg" else nullcontext():
+                yield _InPostgres(session) if dialect == "postgresql" else _InSQLite(session, driver)
+
+    @cached_property
+    def _dialect(self) -> Any:
+        """A copy of the connected dialect, which says how types are bound. The application keeps its own."""
+        dialect: Any = copy(self._engine.dialect)
+        vars(dialect).pop("_type_memos", None)
+        dialect._json_serializer = partial(dumps_after, dialect._json_serializer or json.dumps)
+        if dialect.name == "sqlite":
+            exact = {Numeric: _Numeric, Float: Float, DateTime: _DateTime, TIMESTAMP: _DateTime}
+            dialect.colspecs = dialect.colspecs | exact
+        return dialect
+
+
+class _Numeric(Numeric[Any]):
+    def bind_processor(self, dialect: Any) -> Any:
+        def to_real(value: Any) -> float | None:
+            if self.asdecimal and isinstance(value, Decimal | int):
+                kept = Decimal(value if self.scale is None else f"{Decimal(value):.{self.scale}f}")
+                if Decimal(repr(float(kept))) != kept:
+                    raise ValueError(f"SQLite would round this number{IN_SQLITE}")
+            return None if value is None else float(value)
+
+        return to_real
+
+
+class _DateTime(DATETIME):
+    def bind_processor(self, dialect: Any) -> Any:
+        drop_offset: Any = super().bind_processor(dialect)
+        return lambda time: drop_offset(time.astimezone(UTC) if getattr(time, "tzinfo", None) else time)
+
+
+def _refuse_autocommit(driver: Any, *_: object) -> None:
+    """psycopg2 does not notice a handler's ROLLBACK, and would commit each further statement."""
+    if (driver.status, driver.get_transaction_status()) == (2, 0):  # STATUS_BEGIN, but idle
+        raise RuntimeError(ENDED)
 
 
 def _refuse_another(_: object) -> None:
