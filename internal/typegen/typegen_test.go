@@ -118,7 +118,7 @@ func TestPydanticPatterns(t *testing.T) {
 func TestNamesStayText(t *testing.T) {
 	m := moduleOf(t,
 		`{type: "a\"\u2028*/", schema: {title: odd, description: "x\rimport os\u2028y", properties: {"1 \\\n": {const: "\"\U000E0001"}, class: true, class_: true, ﬁrn: true}}}`,
-		`{type: A, schema: {properties: {A: {properties: {b: true}}}}}`, `{type: Date, schema: true}`, `{type: AA, schema: true}`,
+		`{type: A, schema: {properties: {A: {type: object, properties: {b: true}}}}}`, `{type: Date, schema: true}`, `{type: AA, schema: true}`,
 	)
 	for _, part := range []string{`"a\"\u2028*/": { data: Odd,`, "/** x import os y */", `"1 \\\n": field.optional(field.oneOf("\"\udb40\udc01"))`, "const Date_ =", "A: field.optional(AA_)"} {
 		contains(t, m.TypeScript(), part)
@@ -162,7 +162,7 @@ func TestAModuleGrowsNoFasterThanItsSchema(t *testing.T) {
 }
 
 func TestAnEventHasTheFieldsOfBothItsSchemas(t *testing.T) {
-	m := moduleOf(t, `{type: E, schema: {required: [a], properties: {a: true}}}`, `{type: E, category: x, schema: {required: [b], properties: {b: true}}}`)
+	m := moduleOf(t, `{type: E, schema: {type: object, required: [a], properties: {a: true}}}`, `{type: E, category: x, schema: {required: [b], properties: {b: true}}}`)
 	contains(t, m.Python(), "class XE:\n    a: object\n    b: object\n\n\nXEvent = XE\nAnyEvent = E\n")
 	contains(t, m.TypeScript(), `E: { data: field.unknown }`)
 }

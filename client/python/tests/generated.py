@@ -40,7 +40,10 @@ class WalletClosed:
     reason: str
 
 
-# The data of "Noted" is not one object, so it is read as firn.UnknownType.
+@firn.event("Noted")
+@dataclass(frozen=True)
+class Noted:
+    root: firn.Root[list[str]]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,7 +55,7 @@ class Money:
 @dataclass(frozen=True, kw_only=True)
 class PlacedLinesItem:
     unit_price: Annotated[Money, firn.StoredAs("unit-price")]
-    weight: firn.Omittable[float] = None
+    weight: firn.Omittable[firn.Double] = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -99,7 +102,7 @@ class OrderPaidV2:
 
 ContactEvent = Changed
 OrderEvent = OrderClosed | Placed | OrderPaidV1 | OrderPaidV2
-WalletEvent = WalletClosed | firn.UnknownType
+WalletEvent = WalletClosed | Noted
 
 
 @dataclass(frozen=True, kw_only=True)

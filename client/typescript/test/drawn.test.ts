@@ -91,15 +91,6 @@ function ofItem(schema: Fields, index: number): unknown {
   return list(schema.prefixItems)[index] ?? schema.items;
 }
 
-/** Unlike Date, it takes all of RFC 3339. A leap second equals the second after it. */
-function nanoseconds(text: string): bigint | undefined {
-  const match = /^(.{10}T\d\d:\d\d):(\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)$/.exec(text.toUpperCase());
-  if (!match) return undefined;
-  const [, minute, second, fraction = "", zone] = match;
-  const milliseconds = Date.parse(`${minute}:00${zone}`) + Number(second) * 1000;
-  return BigInt(milliseconds) * 1_000_000n + BigInt(fraction.padEnd(9, "0").slice(0, 9));
-}
-
 function sameScalar(was: unknown, is: unknown, formats: unknown[]): boolean {
   if (was instanceof Digits && is instanceof Digits) {
     const isDouble = formats.includes("double") || formats.includes("float");

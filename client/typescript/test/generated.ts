@@ -46,7 +46,7 @@ export type Money = Infer<typeof Money>;
 
 export const PlacedLinesItem = field.object({
   "unit-price": Money,
-  weight: field.optional(field.number),
+  weight: field.optional(field.double),
 });
 export type PlacedLinesItem = Infer<typeof PlacedLinesItem>;
 
@@ -74,17 +74,17 @@ export const Placed = field.object({
   note: field.nullable(field.string),
   reference: field.optional(field.union(field.string, field.decimal)),
   labels: field.optional(field.record(field.boolean)),
-  ["__proto__"]: field.optional(field.integer),
+  ["__proto__"]: field.optional(field.anyInteger),
 });
 export type Placed = Infer<typeof Placed>;
 
 export const OrderPaidV1 = field.object({
-  amount: field.integer,
+  amount: field.anyInteger,
 });
 export type OrderPaidV1 = Infer<typeof OrderPaidV1>;
 
 export const OrderPaidV2 = field.object({
-  cents: field.integer,
+  cents: field.anyInteger,
 });
 export type OrderPaidV2 = Infer<typeof OrderPaidV2>;
 

@@ -10,12 +10,12 @@ import {
 } from "@firndb/client";
 
 export const Credited = field.object({
-  cents: field.integer,
+  cents: field.anyInteger,
 });
 export type Credited = Infer<typeof Credited>;
 
 export const Debited = field.object({
-  cents: field.integer,
+  cents: field.anyInteger,
 });
 export type Debited = Infer<typeof Debited>;
 
@@ -36,7 +36,7 @@ export const FeeDue = field.object({});
 export type FeeDue = Infer<typeof FeeDue>;
 
 export const FeeFailed = field.object({
-  cents: field.integer,
+  cents: field.anyInteger,
 });
 export type FeeFailed = Infer<typeof FeeFailed>;
 
@@ -75,7 +75,7 @@ export const events = defineEvents({
 export type AnyEvent = EventOf<typeof events>;
 
 export const DepositState = field.object({
-  cents: field.integer,
+  cents: field.anyInteger,
 });
 export type DepositState = Infer<typeof DepositState>;
 
@@ -83,16 +83,16 @@ export const OrderState = field.object({
   status: field.oneOf("new", "held", "disputed", "released", "refunded"),
   buyer: field.string,
   seller: field.string,
-  escrow: field.integer,
+  escrow: field.anyInteger,
 });
 export type OrderState = Infer<typeof OrderState>;
 
 export const WalletState = field.object({
   opened: field.boolean,
   shop: field.nullable(field.string),
-  balance: field.integer,
+  balance: field.anyInteger,
   /** The sum of the fees that could not be charged. */
-  unpaid: field.integer,
+  unpaid: field.anyInteger,
 });
 export type WalletState = Infer<typeof WalletState>;
 

@@ -8,18 +8,21 @@ import firn
 
 
 @firn.event("Credited")
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class Credited:
     cents: int
 
 
 @firn.event("Debited")
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class Debited:
     cents: int
 
 
 @firn.event("PayoutRequested")
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutRequestedV1:
     account: str
@@ -27,6 +30,7 @@ class PayoutRequestedV1:
 
 
 @firn.event("PayoutRequested", schema=2)
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutRequestedV2:
     account: str
@@ -34,6 +38,7 @@ class PayoutRequestedV2:
 
 
 @firn.event("PayoutTimedOut")
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutTimedOutV1:
     account: str
@@ -41,6 +46,7 @@ class PayoutTimedOutV1:
 
 
 @firn.event("PayoutTimedOut", schema=2)
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutTimedOutV2:
     account: str
@@ -64,6 +70,7 @@ AnyEvent = (
 )
 
 
+@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class AccountState:
     balance: int
