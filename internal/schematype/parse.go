@@ -235,7 +235,9 @@ func (r *reducer) fields(s *jsonschema.Schema) (all []Field, others *Type) {
 	for _, pattern := range patterns {
 		patternTypes = append(patternTypes, r.reduce(s.PatternProperties[pattern]))
 	}
-	others = r.union(append(slices.Clip(patternTypes), others)...)
+	if patterns != nil {
+		others = r.union(append(slices.Clip(patternTypes), others)...)
+	}
 	if !r.spendOn(s.Required...) {
 		return nil, others
 	}

@@ -70,6 +70,7 @@ func NewModule(set *deploy.Set, views, queries []*namedquery.Query) (*Module, er
 }
 
 func (m *Module) addEvents(schemas []*deploy.Item) error {
+	var typeless []string
 	for _, item := range schemas {
 		e := event{EventSchema: item.Schema()}
 		var err error
@@ -79,10 +80,16 @@ func (m *Module) addEvents(schemas []*deploy.Item) error {
 		m.events = append(m.events, e)
 		if e.data == schematype.TooComplex {
 			m.Notes = append(m.Notes, fmt.Sprintf("%s: the schema of %.64q has too many combinations for a type, so its data is unknown", item.Place(), e.Type))
-		} else if path, found := findTypeless(e.data, map[*schematype.Type]bool{}); found {
-			const note = "%s: the schema of %.64q has properties without a type at %.200q, so readers may get any other value there; add type: object"
-			m.Notes = append(m.Notes, fmt.Sprintf(note, item.Place(), e.Type, cmp.Or(path, "/")))
 		}
+		if path, found := findTypeless(e.data, map[*schematype.Type]bool{}); found {
+			typeless = append(typeless, fmt.Sprintf("%s: the schema of %.64q has properties without a type at %.200q", item.Place(), e.Type, cmp.Or(path, "/")))
+		}
+	}
+	if len(typeless) > 1 {
+		typeless[0] += fmt.Sprintf(" (more schemas like it: %d)", len(typeless)-1)
+	}
+	if typeless != nil {
+		m.Notes = append(m.Notes, typeless[0]+", so readers may get any other value there; add type: object")
 	}
 	slices.SortFunc(m.events, func(a, b event) int {
 		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Category, b.Category))

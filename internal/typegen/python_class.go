@@ -74,7 +74,7 @@ func (w *python) writeParts(name string, t *schematype.Type) shape {
 }
 
 func (w *python) writeState(name string, t *schematype.Type) {
-	if sh := w.writeParts(name, t); isRecord(t) {
+	if sh := w.writeParts(name, t); sh.isRecordNamed(name) {
 		w.writeClass(sh.record, "")
 	} else {
 		fmt.Fprintf(w, "\n\ntype %s = %s\n", name, w.annotation(sh))
@@ -94,7 +94,7 @@ func (w *python) writeEvent(name string, e *event) {
 		initial = " = None"
 	}
 	switch {
-	case isRecord(data):
+	case sh.isRecordNamed(name):
 		w.writeClass(sh.record, decorator)
 	case w.isPydantic:
 		fmt.Fprintf(w, "\n\n%sclass %s(%s.RootModel[%s]):\n    root: %[4]s%s\n", decorator, name, w.use("firn.pydantic"), annotation, initial)

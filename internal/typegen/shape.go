@@ -113,12 +113,20 @@ func (s *shaper) takePending() []*record {
 // root returns the shape of an event or a state. If that is a record, it has the name, which is claimed.
 func (s *shaper) root(name string, t *schematype.Type) shape {
 	s.mergesLeft = mergedFieldsMax
+	isOther := func(option *schematype.Type) bool { return option.Kind != schematype.Object }
+	if t.Kind == schematype.Union && !slices.ContainsFunc(t.Options, isOther) && !orderObjects(slices.Clone(t.Options)) {
+		t = s.merged(t.Options)
+	}
 	if !isRecord(t) {
 		return s.of(name+"Value", t)
 	}
 	sh := s.recordOf(name, t)
 	s.pending = append(s.pending, sh.record)
 	return sh
+}
+
+func (sh shape) isRecordNamed(name string) bool {
+	return sh.kind == recordKind && sh.record.name == name
 }
 
 // isRecord reports whether a type is an object and not just a map.

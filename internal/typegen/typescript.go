@@ -152,7 +152,7 @@ func (w *typeScript) writeRoot(name string, t *schematype.Type) shape {
 	for _, r := range w.takePending() {
 		w.writeRecord(r)
 	}
-	if !isRecord(t) {
+	if !sh.isRecordNamed(name) {
 		fmt.Fprintf(w, "\nexport const %s = %s;\nexport type %[1]s = %[3]s<typeof %[1]s>;\n", name, w.expression(sh), w.use("type Infer"))
 	}
 	return sh

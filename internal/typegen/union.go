@@ -25,7 +25,7 @@ func (s *shaper) unionOf(name string, options []*schematype.Type) shape {
 		}
 		arrays = []*schematype.Type{{Kind: schematype.Array, Items: s.unionWithin(items)}}
 	}
-	if len(objects) > unionObjectsMax || !orderObjects(objects) {
+	if !orderObjects(objects) {
 		objects = []*schematype.Type{s.merged(objects)}
 	}
 	var parts []shape
@@ -102,6 +102,9 @@ func tagOf(option *schematype.Type) string {
 // orderObjects sorts the options of a union, and reports whether no value then fits one before its own.
 // That one would drop some of its fields.
 func orderObjects(objects []*schematype.Type) bool {
+	if len(objects) > unionObjectsMax {
+		return false
+	}
 	slices.SortStableFunc(objects, func(a, b *schematype.Type) int { return len(neededFields(b)) - len(neededFields(a)) })
 	for i, first := range objects {
 		for _, later := range objects[i+1:] {

@@ -2,6 +2,7 @@ type: PayoutRequested
 version: 2
 category: payout
 schema:
+  type: object
   required: [account, cents]
   properties: {account: {type: string}, cents: {type: integer}}
   additionalProperties: false
@@ -10,6 +11,7 @@ type: PayoutTimedOut
 version: 2
 category: payout
 schema:
+  type: object
   required: [account, cents]
   properties: {account: {type: string}, cents: {type: integer}}
   additionalProperties: false

@@ -1,6 +1,7 @@
 type: PayoutRequested
 category: payout
 schema:
+  type: object
   required: [account, amount]
   properties: {account: {type: string}, amount: {type: integer}}
   additionalProperties: false
@@ -8,14 +9,15 @@ schema:
 type: PayoutTimedOut
 category: payout
 schema:
+  type: object
   required: [account, amount]
   properties: {account: {type: string}, amount: {type: integer}}
   additionalProperties: false
 ---
 type: Credited
 category: account
-schema: {required: [cents], properties: {cents: {type: integer}}, additionalProperties: false}
+schema: {type: object, required: [cents], properties: {cents: {type: integer}}, additionalProperties: false}
 ---
 type: Debited
 category: account
-schema: {required: [cents], properties: {cents: {type: integer}}, additionalProperties: false}
+schema: {type: object, required: [cents], properties: {cents: {type: integer}}, additionalProperties: false}

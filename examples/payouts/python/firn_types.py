@@ -8,21 +8,18 @@ import firn
 
 
 @firn.event("Credited")
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class Credited:
     cents: int
 
 
 @firn.event("Debited")
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class Debited:
     cents: int
 
 
 @firn.event("PayoutRequested")
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutRequestedV1:
     account: str
@@ -30,7 +27,6 @@ class PayoutRequestedV1:
 
 
 @firn.event("PayoutRequested", schema=2)
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutRequestedV2:
     account: str
@@ -38,7 +34,6 @@ class PayoutRequestedV2:
 
 
 @firn.event("PayoutTimedOut")
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutTimedOutV1:
     account: str
@@ -46,7 +41,6 @@ class PayoutTimedOutV1:
 
 
 @firn.event("PayoutTimedOut", schema=2)
-@firn.typeless
 @dataclass(frozen=True, kw_only=True)
 class PayoutTimedOutV2:
     account: str

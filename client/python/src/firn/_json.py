@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from json.encoder import encode_basestring
@@ -93,7 +94,9 @@ def present(**members: object) -> Json:
 def format_time(time: datetime) -> str:
     if time.utcoffset() is None:
         raise ValueError(f"the time {time} has no time zone; add one, such as tzinfo=UTC")
-    return time.astimezone(UTC).isoformat(timespec="microseconds").replace("+00:00", "Z")
+    with suppress(OverflowError):  # in UTC, it is before the year 1 or after 9999
+        time = time.astimezone(UTC)
+    return time.isoformat(timespec="microseconds").replace("+00:00", "Z")
 
 
 def format_duration(duration: timedelta | None) -> str | None:
