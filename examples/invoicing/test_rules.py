@@ -35,6 +35,8 @@ def test_reminders_end_with_the_third_or_with_the_payment() -> None:
     unpaid.when(lambda invoice: remind(invoice, STREAM, 2)).then(
         NewEvent(STREAM, ReminderIssued(level=2, owed=owed)), deadline(STREAM, BETWEEN_REMINDERS, 3)
     )
-    unpaid.when(lambda invoice: remind(invoice, STREAM, 3)).then(NewEvent(STREAM, ReminderIssued(level=3, owed=owed)))
+    unpaid.when(lambda invoice: remind(invoice, STREAM, 3)).then(
+        NewEvent(STREAM, ReminderIssued(level=3, owed=owed))
+    )
     paid = given(INVOICE, ISSUED, NewEvent(STREAM, DEPOSIT), NewEvent(STREAM, REST))
     paid.when(lambda invoice: remind(invoice, STREAM, 1)).then()

@@ -53,6 +53,8 @@ func (w *python) writeField(name string, f field) {
 	}
 	switch {
 	case name == f.name:
+	case strings.HasPrefix(annotation, "Annotated[") && f.shape.kind != unionKind && !f.shape.nullable: // it has bounds
+		annotation = strings.TrimSuffix(annotation, ")]") + ", alias=" + w.quote(f.name) + ")]"
 	case w.isPydantic:
 		annotation = w.annotated(annotation, w.use("pydantic")+".Field(alias="+w.quote(f.name)+")")
 	default:

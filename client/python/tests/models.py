@@ -65,7 +65,7 @@ class Placed(firn.pydantic.Model, extra="forbid"):
     """An order, as the buyer has \"placed\" it."""
 
     id: UUID
-    from_: Annotated[Annotated[str, pydantic.Field(min_length=1, pattern="^[^\\t\\n\\f\\r ]*$")], pydantic.Field(alias="from")]
+    from_: Annotated[str, pydantic.Field(min_length=1, pattern="^[0-9A-Za-z_]*$", alias="from")]
     """Ends no comment: */ \"\"\" \\"""
     date: dt.date
     at: dt.datetime

@@ -123,7 +123,8 @@ def test_the_openapi_document_has_the_bounds(shop: Firn) -> None:
     document = service(shop).get("/openapi.json")
     sender = document.json()["components"]["schemas"]["Placed"]["properties"]["from"]
     assert sender["minLength"] == 1 and sender["description"].startswith("Ends no comment")
-    assert "bsent" not in document.text
+    phone = document.json()["components"]["schemas"]["Changed"]["properties"]["phone"]
+    assert phone == {"anyOf": [{"type": "string"}, {"type": "null"}], "title": "Phone"}
 
 
 def test_an_event_from_before_a_bound_is_read(db: Firn) -> None:

@@ -8,7 +8,7 @@ schema:
   additionalProperties: false
   properties:
     id: {type: string, format: uuid}
-    from: {type: string, minLength: 1, pattern: "^\\S*$", description: "Ends no comment: */ \"\"\" \\"}
+    from: {type: string, minLength: 1, pattern: "^\\w*$", description: "Ends no comment: */ \"\"\" \\"}
     date: {type: string, format: date}
     at: {type: string, format: date-time}
     total: {$ref: "#/$defs/money"}

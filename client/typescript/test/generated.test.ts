@@ -3,7 +3,15 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { after, test } from "node:test";
-import { ConstraintError, Decimal, DecodeError, field } from "@firndb/client";
+import {
+  ConstraintError,
+  Decimal,
+  DecodeError,
+  defineEvents,
+  field,
+  parseJson,
+  stringifyJson,
+} from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import {
   constraints,
@@ -147,3 +155,22 @@ export async function misspellings() {
   ordersFrom({ from: "ann", since: null, least: new Decimal(1) });
   await firn.work(groups.mailBuyer, () => {});
 }
+
+test("a request must have the declared types, which a stored event need not", () => {
+  const shape = field.typeless(
+    field.object({ n: field.anyInteger, x: field.optional(field.double) }),
+  );
+  for (const body of ['{"n":9007199254740993}', '{"n":1,"x":1e400}', "5"]) {
+    assert.throws(() => shape.parse(parseJson(body)), DecodeError);
+  }
+  assert.deepEqual(shape.parse(parseJson('{"n":1e2,"x":0.10000000000000001}')), { n: 100, x: 0.1 });
+});
+
+test("only a double keeps the sign of its zero", () => {
+  const data = field.object({ n: field.integer, xs: field.array(field.double) });
+  const event = { stream: "a-1", type: "A", data: { n: -0, xs: [0, -0] } };
+  assert.equal(
+    stringifyJson(defineEvents({ A: { data } }).stamp(event).data),
+    '{"n":0,"xs":[0,-0.0]}',
+  );
+});
