@@ -72,8 +72,9 @@ class Bench:
         if driver == "pg8000":  # it does not read PGHOST and the like
             with self.connect() as connection:
                 info = connection.info
-                arguments = {"user": info.user, "database": info.dbname, "startup_params": dict(self.options)}
-                arguments["unix_sock"] = f"{info.host}/.s.PGSQL.{info.port}"
+                socket = f"{info.host}/.s.PGSQL.{info.port}"
+                arguments = self.options | {"user": info.user, "database": info.dbname, "unix_sock": socket}
+            arguments["startup_params"] = {"options": arguments.pop("options")}
         engine = sqlalchemy.create_engine(
             address, connect_args=arguments, isolation_level="AUTOCOMMIT", **options
         )

@@ -33,8 +33,7 @@ export function describe(error: unknown): string {
   const hint =
     sqlState(error) === idle ? "; if a handler computes for so long, raise takeover" : "";
   const isBadJson = sqlState(error) === badText && /\bjson/.test(parts.join());
-  const remedy = "; to store an array or a string as JSON, pass stringifyJson(value)";
-  return parts.join(": ") + (isBadJson ? remedy : hint);
+  return parts.join(": ") + (isBadJson ? "; for JSON, pass stringifyJson(value)" : hint);
 }
 
 export function isLocked(error: unknown): boolean {

@@ -10,7 +10,7 @@ from decimal import Decimal
 from functools import cached_property, partial
 from typing import Any
 
-from sqlalchemy import TIMESTAMP, DateTime, Engine, Float, Numeric, event, text
+from sqlalchemy import TIMESTAMP, Connection, DateTime, Engine, Float, Numeric, event, text
 from sqlalchemy.dialects.sqlite import DATETIME
 from sqlalchemy.orm import Session
 
@@ -40,7 +40,7 @@ class SQLAlchemy(Database[Session]):
         dialect = self._engine.dialect.name
         with (
             self._engine.connect() as connection,
-            connection.execution_options(isolation_level=_ISOLATION[dialect]).begin(),
+            _isolated(connection, _ISOLATION[dialect]).begin(),
             Session(connection, join_transaction_mode="rollback_only") as session,
         ):
             event.listen(connection, "begin", _refuse_another)
@@ -79,6 +79,14 @@ class _DateTime(DATETIME):
     def bind_processor(self, dialect: Any) -> Any:
         drop_offset: Any = super().bind_processor(dialect)
         return lambda time: drop_offset(time.astimezone(UTC) if getattr(time, "tzinfo", None) else time)
+
+
+def _isolated(connection: Connection, level: str) -> Connection:
+    try:
+        return connection.execution_options(isolation_level=level)
+    except Exception:  # pg8000 sends it, and SQLAlchemy would keep the lost connection in its pool
+        connection.exec_driver_sql("SELECT 1")
+        raise
 
 
 def _refuse_autocommit(driver: Any, *_: object) -> None:
