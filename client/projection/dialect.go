@@ -16,9 +16,8 @@ const (
 	sqlite
 )
 
-// ask asks the database which kind it is. The type of the driver does not say,
-// because programs wrap drivers, for example to trace them. One question fails,
-// and must do so with a code: without codes, a full disk would count against an event.
+// ask asks the database which kind it is, because programs wrap drivers. One question
+// fails, and must do so with a code. Without codes, a full disk would count against an event.
 func ask(ctx context.Context, db *sql.DB) (dialect, error) {
 	var version string
 	err := db.QueryRowContext(ctx, `SELECT version()`).Scan(&version)

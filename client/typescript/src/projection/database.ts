@@ -6,7 +6,6 @@ import * as sql from "./statements.js";
 import { withExactValues } from "./values.js";
 
 const [aborted, idle, noCursor, locked] = ["25P02", "25P03", "34000", "55P03"]; // SQLSTATEs
-const badText = "22P02";
 
 const ended =
   "the transaction was rolled back, but the handler continued; throw the error, or put a statement that may fail into a savepoint";
@@ -32,7 +31,7 @@ export function describe(error: unknown): string {
   });
   const hint =
     sqlState(error) === idle ? "; if a handler computes for so long, raise takeover" : "";
-  const isBadJson = sqlState(error) === badText && /\bjson/.test(parts.join());
+  const isBadJson = sqlState(error) === "22P02" && /\bjson/.test(parts.join()); // invalid text
   return parts.join(": ") + (isBadJson ? "; for JSON, pass stringifyJson(value)" : hint);
 }
 

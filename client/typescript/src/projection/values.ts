@@ -6,14 +6,13 @@ import { formatTime } from "../time.js";
 /** Takes and returns the arguments of `query`. The caller's own objects stay as they are. */
 export function withExactValues([config, ...rest]: [unknown, ...unknown[]]): unknown[] {
   if (Array.isArray(rest[0])) return [config, rest[0].map(parameter), ...rest.slice(1)];
-  const { values, submit } = Object(config);
+  const { values, submit, text, name } = Object(config); // a class may have getters
   if (submit || !Array.isArray(values)) return [config, ...rest];
-  return [Object.create(Object(config), { values: { value: values.map(parameter) } }), ...rest];
+  return [{ ...Object(config), text, name, values: values.map(parameter) }, ...rest];
 }
 
-/** pg would send an empty array as `{}`, which JSON takes for an object. It refuses a form feed. */
-const parameter = (value: unknown) =>
-  Array.isArray(value) && !value.length ? "{\f}" : exact(value);
+/** pg would send `[]` as `{}`, an object in JSON. Only an array column takes the form feed. */
+const parameter = (item: unknown) => (Array.isArray(item) && !item.length ? "{\f}" : exact(item));
 
 function exact(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(exact);
