@@ -41,6 +41,27 @@ func TestSchemasInFiles(t *testing.T) {
 	o.want(exitUsage, "{$ref: refunded.json}", "apply", filepath.Join(dir, "refunded.json"))
 }
 
+func TestCopiesOfSchemaFilesKeepTheirOwnParts(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	dir := t.TempDir()
+	definitions := ""
+	for version, kind := range map[string]string{"1": "integer", "2": "string"} {
+		outside := t.TempDir()
+		saveFile(t, outside, "money.json", `{"$id": "https://example.org/money.json", "type": "`+kind+`"}`)
+		saveFile(t, outside, "paid.json", `{"$id": "https://example.org/paid.json", "allOf": [{"$ref": "money.json"}, {"$ref": "https://example.org/money.json"}]}`)
+		definitions += "---\n{type: Paid, version: " + version + ", schema: {$ref: ../" + filepath.Base(outside) + "/paid.json}}\n"
+	}
+	saveFile(t, dir, "paid.yaml", definitions+"---\n{type: Noted, schema: {$ref: plain.json}}")
+	saveFile(t, dir, "plain.json", `{"required": ["a"]}`)
+	o.want(exitDone, "", "apply", dir)
+	o.want(exitDone, "", "append", "pay-1", "--type", "Paid", "--data", `1`)
+	o.want(exitDone, "", "append", "pay-1", "--type", "Paid", "--schema", "2", "--data", `"1"`)
+
+	saveFile(t, dir, "slip.json", `{"veiw": "orders"}`)
+	o.want(exitUsage, "this defines nothing", "apply", dir)
+}
+
 func TestUpWatchFollowsSchemaFiles(t *testing.T) {
 	t.Parallel()
 	dir, shared := schemaFiles(t)

@@ -51,9 +51,23 @@ func (c *console) readPipedDefinitions(path string) (*definitionDir, error) {
 func (d *definitionDir) load() (*deploy.Set, error) {
 	parsers := server.Parsers()
 	parsers.Schemas = d.console.newBundler()
-	set, err := deploy.Load(slices.DeleteFunc(slices.Clone(d.files), parsers.Schemas.Add), parsers)
-	bare := slices.DeleteFunc(slices.Clone(d.files), func(f deploy.File) bool { return !parsers.Schemas.Add(f) })
-	if unused := slices.DeleteFunc(slices.Clone(bare), parsers.Schemas.Uses); err == nil && len(unused) > 0 {
+	var bare, definitions []deploy.File
+	for _, f := range d.files {
+		if parsers.Schemas.Add(f) {
+			bare = append(bare, f)
+		} else {
+			definitions = append(definitions, f)
+		}
+	}
+	set, err := deploy.Load(definitions, parsers)
+	if err != nil {
+		return nil, err
+	}
+	unused := slices.DeleteFunc(slices.Clone(bare), parsers.Schemas.Uses)
+	if _, err := deploy.Load(slices.DeleteFunc(slices.Clone(unused), deploy.LooksLikeSchema), parsers); err != nil {
+		return nil, err
+	}
+	if len(unused) > 0 {
 		const format = "no definition names %s, such as %s; to validate events with one, add a definition like {type: OrderPlaced, schema: {$ref: %s}} beside it"
 		text := fmt.Sprintf(format, plural(uint64(len(unused)), "JSON Schema file"), unused[0].Path, filepath.Base(unused[0].Path))
 		if len(unused) == len(bare) {
@@ -61,7 +75,7 @@ func (d *definitionDir) load() (*deploy.Set, error) {
 		}
 		d.console.warn(text)
 	}
-	return set, err
+	return set, nil
 }
 
 // newBundler returns nil for firn mcp, whose callers may read no files.

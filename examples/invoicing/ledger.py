@@ -1,5 +1,6 @@
 """Keeps a table in PostgreSQL of what each invoice is charged and paid, until Ctrl-C."""
 
+from contextlib import suppress
 from decimal import Decimal
 
 from events import InvoiceIssued, PaymentReceived
@@ -42,5 +43,5 @@ def forget(tx: Connection, erased: firn.Erased, tables: Tables) -> None:
 
 
 if __name__ == "__main__":
-    with firn.Firn() as db, ConnectionPool("") as pool:  # "" uses PGHOST and the like
+    with suppress(KeyboardInterrupt), firn.Firn() as db, ConnectionPool("") as pool:  # "" uses PGHOST
         db.project(LEDGER, Psycopg(pool))

@@ -25,6 +25,7 @@ type Bundler struct {
 	read     func(path string) []File
 	compiler *jsonschema.Compiler
 	files    []*schemaFile
+	searched map[string]bool           // directories
 	loaded   map[string]*schemaFile    // by each URL under which the compiler has one
 	sources  map[string]source         // of references, by their target
 	refs     map[*rawjson.Value]string // to the parts of the current bundle
@@ -34,8 +35,9 @@ type Bundler struct {
 
 type schemaFile struct {
 	File
-	root    rawjson.Value
-	url, id string
+	root      rawjson.Value
+	url, id   string
+	rewritten [][]byte // the fields with a reference that was resolved from the top of the file
 }
 
 type source struct {
@@ -59,7 +61,7 @@ var (
 
 // NewBundler takes a function that reads a file, or those of a directory, as far as it can.
 func NewBundler(read func(path string) []File) *Bundler {
-	b := &Bundler{read: read, compiler: jsonschema.NewCompiler(), loaded: map[string]*schemaFile{}, sources: map[string]source{}}
+	b := &Bundler{read: read, compiler: jsonschema.NewCompiler(), searched: map[string]bool{}, loaded: map[string]*schemaFile{}, sources: map[string]source{}}
 	b.compiler.DefaultDraft(jsonschema.Draft2020)
 	b.compiler.UseLoader(b)
 	b.compiler.UseRegexpEngine(func(string) (jsonschema.Regexp, error) { return new(regexp.Regexp), nil }) // only those of a bundle count
@@ -69,7 +71,7 @@ func NewBundler(read func(path string) []File) *Bundler {
 func parseSchemaFile(file File) *schemaFile {
 	root, _ := rawjson.Parse(file.Text, len(file.Text)) // the compiler reports what is not JSON
 	id := cmp.Or(member(&root, "$id").Text(), member(&root, "id").Text())
-	return &schemaFile{file, root, fileURL(file.Path), strings.TrimSuffix(id, "#")}
+	return &schemaFile{File: file, root: root, url: fileURL(file.Path), id: strings.TrimSuffix(id, "#")}
 }
 
 func fileURL(name string) string {
@@ -81,16 +83,23 @@ func member(v *rawjson.Value, key string) *rawjson.Value {
 	return cmp.Or(v.Member(rawjson.NewName(key)), new(rawjson.Value))
 }
 
-// Add takes a file if it is a bare schema, so that references can name it by its id.
+// Add takes a file if it is JSON and no definition, so that references can name it by its id.
 func (b *Bundler) Add(file File) bool {
 	f := parseSchemaFile(file)
-	has := func(key string) bool { return member(&f.root, key).Kind() != rawjson.None }
-	isSchema := typeNames.Match(member(&f.root, "type").Bytes()) || slices.ContainsFunc(strings.Fields("$schema $id $ref $defs definitions properties allOf anyOf oneOf enum const"), has)
-	isBare := b != nil && isSchema && f.id != editorSchemaID && !slices.ContainsFunc(kinds, func(k Kind) bool { return has(string(k)) })
+	has := func(key Kind) bool { return member(&f.root, string(key)).Kind() != rawjson.None }
+	isDefinition := slices.ContainsFunc(kinds, has) || has("absent") || f.id == editorSchemaID
+	isBare := b != nil && !isDefinition && (f.root.Kind() == rawjson.Object || f.root.Kind() == rawjson.Bool)
 	if isBare && !slices.ContainsFunc(b.files, func(other *schemaFile) bool { return other.url == f.url }) {
 		b.files = append(b.files, f)
 	}
 	return isBare
+}
+
+// LooksLikeSchema tells an unused schema from a definition with a misspelt key.
+func LooksLikeSchema(file File) bool {
+	root := &parseSchemaFile(file).root
+	has := func(key string) bool { return member(root, key).Kind() != rawjson.None }
+	return typeNames.Match(member(root, "type").Bytes()) || slices.ContainsFunc(strings.Fields("$schema $id $ref $defs definitions properties allOf anyOf oneOf enum const"), has)
 }
 
 // Uses reports whether a schema has reached a file that was added.
@@ -112,19 +121,47 @@ func (b *Bundler) find(address string) []*schemaFile {
 	return found
 }
 
+// withID returns the files that have an id, and prefers those in or below the directory of the referring file.
+func (b *Bundler) withID(id string, from *schemaFile) []*schemaFile {
+	dir := filepath.Dir(from.Path)
+	if !b.searched[dir] {
+		b.searched[dir] = true
+		for _, file := range b.read(dir) {
+			b.Add(file)
+		}
+	}
+	all, prefix := slices.DeleteFunc(slices.Clone(b.files), func(f *schemaFile) bool { return f.id != id }), fileURL(dir)+"/"
+	if near := slices.DeleteFunc(slices.Clone(all), func(f *schemaFile) bool { return !strings.HasPrefix(f.url, prefix) }); len(near) > 0 {
+		return near
+	}
+	return all
+}
+
+// target returns the URL of the file that a reference means. That is the file at its path, unless exactly
+// one other has the id that it stands for. So ids need not match the places of their files.
+func (b *Bundler) target(f *schemaFile, ref string) string {
+	byPath, id, hasBase := resolve(f.url, ref), ref, strings.Contains(f.id, "://")
+	if hasBase {
+		id = resolve(f.id, ref)
+	}
+	isThere := strings.HasPrefix(byPath, "file:") && len(b.find(byPath)) > 0
+	if isThere && (!hasBase || b.find(byPath)[0].id == id) {
+		return byPath
+	}
+	if found := b.withID(id, f); len(found) == 1 {
+		return found[0].url
+	}
+	if isThere || !hasBase {
+		return byPath
+	}
+	return id // a part of the file may have it
+}
+
 // Load is the compiler's loader.
 func (b *Bundler) Load(address string) (any, error) {
 	found := b.find(address)
-	if len(found) == 0 && strings.HasPrefix(address, "file:") { // an id may be relative to the top of its set
-		found = slices.DeleteFunc(slices.Clone(b.files), func(f *schemaFile) bool { return !strings.HasSuffix(address, path.Join("/", f.id)) })
-	} else if from, isRef := b.sources[address]; len(found) == 0 && isRef {
-		for _, file := range b.read(filepath.Dir(from.Path)) {
-			b.Add(file)
-		}
-		found = b.find(address)
-	}
 	if len(found) == 0 {
-		return nil, errors.New("no .json file has this path or $id, and nothing is downloaded; correct it, or add the file")
+		return nil, errors.New("no .json file has this path or $id, and nothing is downloaded; correct it, or save the schema as a .json file")
 	}
 	if i := slices.IndexFunc(found, func(f *schemaFile) bool { return !bytes.Equal(f.root.Bytes(), found[0].root.Bytes()) }); i > 0 {
 		return nil, fmt.Errorf("both %s and %s have this $id; change one", found[0].Path, found[i].Path)
@@ -132,8 +169,7 @@ func (b *Bundler) Load(address string) (any, error) {
 	return b.document(address, found[0])
 }
 
-// document returns a file for the compiler. A relative reference leads to the file at that path, unless
-// it stands for an id that exactly one file has. So ids need not match the places of their files.
+// document returns a file for the compiler, with the targets of its references.
 func (b *Bundler) document(address string, f *schemaFile) (any, error) {
 	if _, err := rawjson.Parse(f.Text, len(f.Text)); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Path, err)
@@ -143,11 +179,9 @@ func (b *Bundler) document(address string, f *schemaFile) (any, error) {
 		var text string
 		_ = json.Unmarshal(field[bytes.IndexByte(field, ':')+1:], &text) // the file is JSON
 		ref, fragment, _ := strings.Cut(text, "#")
-		target, from := resolve(f.url, ref), source{f, field}
-		if byID := resolve(f.id, ref); strings.Contains(f.id, "://") && (len(b.find(byID)) == 1 || len(b.find(target)) == 0) {
-			target = byID
-		} else {
-			field = fmt.Appendf(nil, `"$ref":%q`, target+"#"+fragment)
+		target, from := b.target(f, ref), source{f, field}
+		if strings.HasPrefix(target, "file:") {
+			f.rewritten, field = append(f.rewritten, field), fmt.Appendf(nil, `"$ref":%q`, target+"#"+fragment)
 		}
 		b.sources[target], b.sources[target+"#"+fragment] = from, from
 		return field
@@ -210,7 +244,7 @@ func (b *Bundler) explain(err error, inline *schemaFile) error {
 	} else if e, ok := errors.AsType[*jsonschema.JSONPointerNotFoundError](err); ok && b.sources[e.URL].field != nil {
 		from, err = b.sources[e.URL], errors.New("the file has no such part; correct what follows the #")
 	} else {
-		return errors.New(strings.NewReplacer(fileURL(".")+"/", "", "\n", " ").Replace(err.Error()) + "; correct the schema")
+		return errors.New(strings.NewReplacer(fileURL(".")+"/", "", "\n", " ").Replace(err.Error()) + "; correct the schema, and give each file a $schema unless it is of draft 2020-12")
 	}
 	if before, _, _ := bytes.Cut(from.Text, from.field); from.schemaFile != inline {
 		return fmt.Errorf("%s:%d: %s: %w", from.Path, 1+bytes.Count(before, []byte("\n")), from.field, err)
@@ -256,6 +290,12 @@ func (b *Bundler) copy(v *rawjson.Value, location string) rawjson.Value {
 	s, err := b.compiler.Compile(location)
 	if b.err = cmp.Or(b.err, err); err != nil {
 		return out
+	}
+	address, place, _ := strings.Cut(location, "#")
+	if f := b.loaded[address]; f != nil && place != "" && strings.Contains(s.ID, "/") && slices.ContainsFunc(f.rewritten, func(field []byte) bool {
+		return relativeRef.Match(field) && bytes.Contains(v.Bytes(), field)
+	}) {
+		b.err = cmp.Or(b.err, fmt.Errorf("%s: the part %s has its own $id and a relative $ref; move it to a file of its own", f.Path, place))
 	}
 	for name, field := range v.Members() {
 		switch key := name.String(); {

@@ -26,7 +26,9 @@ func bundlerOf(t *testing.T, files map[string]string) *Bundler {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		b.Add(File{path, []byte(text)})
+		if filepath.Ext(path) == ".json" {
+			b.Add(File{path, []byte(text)})
+		}
 	}
 	return b
 }
@@ -70,6 +72,10 @@ func TestBundles(t *testing.T) {
 		"ids relative to the top": {
 			map[string]string{"a/p.json": `{"$id": "a$p", "not": {"$ref": "common/m.json"}}`, "common/m.json": `{"$id": "common/m.json", "minimum": 1}`},
 			`{"$ref":"a/p.json"}`, `{"not":{"$ref":"#/$defs/m"},"$defs":{"m":{"minimum":1}}}`,
+		},
+		"an example with an id": {
+			map[string]string{"placed.json": `{"items": {"$ref": "m.json"}, "examples": [{"id": "https://example.org/1"}]}`, "m.json": `{"minimum": 1}`},
+			placed, `{"items":{"$ref":"#/$defs/m"},"examples":[{"id":"https://example.org/1"}],"$defs":{"m":{"minimum":1}}}`,
 		},
 		"a $ref that is data": {
 			map[string]string{"m.json": `{"const": {"$ref": "none.json"}}`},
@@ -133,15 +139,29 @@ func TestBundleFaults(t *testing.T) {
 		"m.json#/$defs/mony":         `p.json:2: "$ref": "m.json#/$defs/mony": the file has no such part`,
 		"urn:m":                      "have this $id; change one",
 		"broken.json":                "broken.json: ",
+		"other/urn.json":             "no .json file has this path",
+		"nested.json":                "nested.json: the part /items has its own $id and a relative $ref",
 		"secret.txt":                 "no .json file has this path",
 	} {
 		b := bundlerOf(t, map[string]string{
 			"p.json": "{\"$id\": \"urn:p\",\n\"items\": {\"$ref\": \"" + ref + `"}}`, "m.json": `{"$id": "urn:m"}`, "n.json": `{"$id": "urn:m", "title": "N"}`,
+			"q.json": `{"$id": "urn.json"}`, "nested.json": `{"items": {"$id": "a/b.json", "$ref": "q.json"}}`,
 			"broken.json": "{", "secret.txt": "{}",
 		})
 		if _, err := Load([]File{{"all.yaml", []byte("type: A\nschema: {$ref: p.json}")}}, Parsers{Schemas: b}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", ref, err, want)
 		}
+	}
+}
+
+func TestALargeSchemaIsExportedSoThatItLoads(t *testing.T) {
+	schema := `{"enum":[` + strings.Repeat(`"abc",`, 39_000) + `1]}`
+	set, err := Load([]File{{"a.yaml", []byte(`{"type":"A","schema":` + schema + `}`)}}, Parsers{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Load([]File{{"a.json", set.Items[0].Text}}, Parsers{}); err != nil {
+		t.Error(err)
 	}
 }
 

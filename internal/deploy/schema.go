@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"path"
 	"regexp"
 	"strings"
 
@@ -151,8 +152,19 @@ func CompileSchema(text []byte) (*upcaster.Schema, error) {
 	if err := upcaster.CheckSchemaCost(text); err != nil {
 		return nil, err
 	}
-	if relativeRef.Match(text) && !idWithPath.Match(text) { // the library would take the file for the schema itself
-		if _, err := upcaster.NewSchema(relativeRef.ReplaceAll(text, []byte("${1}file:///$2"))); err != nil {
+	// The library takes a relative reference that no id answers for one to the schema itself.
+	ids := map[string]bool{}
+	for _, m := range idField.FindAllSubmatch(text, -1) {
+		ids[path.Base(string(m[1]))] = true
+	}
+	asFiles := relativeRef.ReplaceAllFunc(text, func(field []byte) []byte {
+		if ids[path.Base(string(relativeRef.FindSubmatch(field)[2]))] {
+			return field
+		}
+		return append(relativeRef.ReplaceAll(field, []byte("${1}file:///$2")), field[len(field)-1])
+	})
+	if len(asFiles) > len(text) {
+		if _, err := upcaster.NewSchema(asFiles); err != nil {
 			return nil, err
 		}
 	}
@@ -160,8 +172,8 @@ func CompileSchema(text []byte) (*upcaster.Schema, error) {
 }
 
 var (
-	relativeRef = regexp.MustCompile(`("\$ref"\s*:\s*")([^#":]+[#"])`)
-	idWithPath  = regexp.MustCompile(`"\$?id"\s*:\s*"\w+:\\?/`)
+	relativeRef = regexp.MustCompile(`("\$ref"\s*:\s*")([^#":]+)[#"]`)
+	idField     = regexp.MustCompile(`"\$?id"\s*:\s*"([^#"]+)`)
 )
 
 // CheckStateSchema returns an error if a fold declares its state with an invalid JSON Schema.
@@ -197,7 +209,7 @@ func storedSchema(source []byte) ([]byte, schemaTarget) {
 
 func indented(text []byte) []byte {
 	var out bytes.Buffer
-	if json.Indent(&out, text, "", "  ") != nil {
+	if json.Indent(&out, text, "", "  ") != nil || out.Len() > strictyaml.DocumentBytesMax*9/10 { // an export must load again
 		return text
 	}
 	return append(out.Bytes(), '\n')

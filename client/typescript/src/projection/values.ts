@@ -11,7 +11,7 @@ export function withExactValues([config, ...rest]: [unknown, ...unknown[]]): unk
   return [{ ...Object(config), text, name, values: values.map(parameter) }, ...rest];
 }
 
-/** pg would send `[]` as `{}`, an object in JSON. Only an array column takes the form feed. */
+/** pg would send `[]` as `{}`, an object in JSON. JSON refuses the form feed, and an array skips it. */
 const parameter = (item: unknown) => (Array.isArray(item) && !item.length ? "{\f}" : exact(item));
 
 function exact(value: unknown): unknown {
@@ -24,7 +24,7 @@ function exact(value: unknown): unknown {
 function exactTime(date: Date, prepare: (date: Date) => string): string {
   return prepare(date).replace(/(\d\d)(\.\d+)([+-])(\d+:\d+)[.\d]*/, (_, s, ms, sign, offset) => {
     const lost = (60 + (sign === "+" ? 1 : -1) * (s - date.getUTCSeconds())) % 60;
-    const fraction = /\.\d{4,}/.exec(formatTime(date))?.[0] ?? ms;
+    const fraction = /\.\d{4,6}/.exec(formatTime(date))?.[0] ?? ms; // more would be rounded up
     return s + fraction + sign + offset + (lost ? `:${String(lost).padStart(2, "0")}` : "");
   });
 }
