@@ -35,9 +35,9 @@ type Bundler struct {
 
 type schemaFile struct {
 	File
-	root      rawjson.Value
-	url, id   string
-	rewritten [][]byte // the fields with a reference that was resolved from the top of the file
+	root    rawjson.Value
+	url, id string
+	asFiles []string // the references that were resolved from the top of the file
 }
 
 type source struct {
@@ -48,7 +48,7 @@ type source struct {
 var (
 	outerRef  = regexp.MustCompile(`"\$ref"\s*:\s*"[^#"][^"]*"`)
 	typeNames = regexp.MustCompile(`^(\[|"(object|array|string|number|integer|boolean|null)")`)
-	notInKey  = regexp.MustCompile(`(\.schema)?\.json$|[^\pL\pN_.-]`)
+	notInKey  = regexp.MustCompile(`[^\pL\pN_.-]`)
 
 	withSchemas = strings.Fields("not allOf anyOf oneOf if then else items prefixItems additionalItems contains additionalProperties propertyNames unevaluatedItems unevaluatedProperties")
 	withNames   = strings.Fields("properties patternProperties dependencies dependentSchemas")
@@ -181,7 +181,7 @@ func (b *Bundler) document(address string, f *schemaFile) (any, error) {
 		ref, fragment, _ := strings.Cut(text, "#")
 		target, from := b.target(f, ref), source{f, field}
 		if strings.HasPrefix(target, "file:") {
-			f.rewritten, field = append(f.rewritten, field), fmt.Appendf(nil, `"$ref":%q`, target+"#"+fragment)
+			f.asFiles, field = append(f.asFiles, ref), fmt.Appendf(nil, `"$ref":%q`, target+"#"+fragment)
 		}
 		b.sources[target], b.sources[target+"#"+fragment] = from, from
 		return field
@@ -258,7 +258,8 @@ func (b *Bundler) part(location string) (v *rawjson.Value, name string) {
 	fragment, _ = url.PathUnescape(fragment) // the compiler has escaped it
 	pointer, err := rawjson.ParsePointer(fragment)
 	if f := b.loaded[address]; f != nil && err == nil {
-		return f.root.Get(pointer), notInKey.ReplaceAllString(path.Base(filepath.Base(f.Path)+fragment), "")
+		file := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(f.Path), ".json"), ".schema")
+		return f.root.Get(pointer), notInKey.ReplaceAllString(path.Base(file+fragment), "_")
 	}
 	return nil, ""
 }
@@ -278,6 +279,21 @@ func (b *Bundler) refTo(location string) string {
 	return cmp.Or(b.refs[v], location)
 }
 
+// checkOwnBase refuses a part whose id gives its references another base than document has used.
+func (b *Bundler) checkOwnBase(v *rawjson.Value, location string) error {
+	address, place, _ := strings.Cut(location, "#")
+	id, _, _ := strings.Cut(member(v, "$id").Text(), "#")
+	if place == "" || !strings.Contains(id, "/") {
+		return nil
+	}
+	for _, m := range relativeRef.FindAllSubmatch(v.Bytes(), -1) {
+		if f := b.loaded[address]; slices.Contains(f.asFiles, string(m[2])) {
+			return fmt.Errorf("%s: the part %s has its own $id and a relative $ref; move it to a file of its own", f.Path, place)
+		}
+	}
+	return nil
+}
+
 // copy returns a schema, or a list of them, as draft 2020-12 says it.
 func (b *Bundler) copy(v *rawjson.Value, location string) rawjson.Value {
 	out := v.Closed()
@@ -291,12 +307,7 @@ func (b *Bundler) copy(v *rawjson.Value, location string) rawjson.Value {
 	if b.err = cmp.Or(b.err, err); err != nil {
 		return out
 	}
-	address, place, _ := strings.Cut(location, "#")
-	if f := b.loaded[address]; f != nil && place != "" && strings.Contains(s.ID, "/") && slices.ContainsFunc(f.rewritten, func(field []byte) bool {
-		return relativeRef.Match(field) && bytes.Contains(v.Bytes(), field)
-	}) {
-		b.err = cmp.Or(b.err, fmt.Errorf("%s: the part %s has its own $id and a relative $ref; move it to a file of its own", f.Path, place))
-	}
+	b.err = cmp.Or(b.err, b.checkOwnBase(v, location))
 	for name, field := range v.Members() {
 		switch key := name.String(); {
 		case key == "$ref" && s.Ref != nil:

@@ -9,7 +9,7 @@ import (
 )
 
 // modelAttributes has the names that a field of a Pydantic model must not hide.
-var modelAttributes = newScope(`Config cls construct copy from_orm json parse_file parse_obj parse_raw schema schema_json update_forward_refs
+var modelAttributes = newScope(`Config cls construct copy from_orm json mro parse_file parse_obj parse_raw register schema schema_json update_forward_refs
 	validate model_computed_fields model_config model_construct model_copy model_dump model_dump_json model_extra model_fields model_fields_set
 	model_json_schema model_parametrized_name model_post_init model_rebuild model_validate model_validate_json model_validate_strings`)
 
@@ -66,13 +66,13 @@ var (
 
 	// These mean something else in Pydantic, or can exceed its limit for a compiled pattern.
 	foreignToken = regexp.MustCompile(`^(\\[bBCQpP0-9<>]|\\x\{|\{\d*,?\d{4}|\[:|--)`)
-	dashAtClass  = regexp.MustCompile(`\[[^]]*\\[dwsDWS]-[^]]`)
+	foreignPart  = regexp.MustCompile(`\[[^]]*\\[dwsDWS]-[^]]|\(\?([^:i]|i[^:)])`)
 )
 
 // pydanticPattern rewrites one of Go's patterns for the regex library of Rust, or returns "". The two are
 // alike, but there \d, \w and \s are not limited to ASCII, and more characters need a backslash.
 func pydanticPattern(pattern string) string {
-	if dashAtClass.MatchString(pattern) {
+	if foreignPart.MatchString(pattern) {
 		return ""
 	}
 	var b strings.Builder

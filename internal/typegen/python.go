@@ -15,11 +15,11 @@ const pythonMargin = 88
 const pythonReserved = `False None True and as assert async await break class continue def del elif else except finally for from global
 	if import in is lambda nonlocal not or pass raise return try while with yield
 	Annotated AnyEvent Constraints Decimal Final Folds Groups Literal UUID
-	bool bytes dataclass dict dt firn float frozendict int list object pydantic str tuple`
+	bool bytes dataclass dataclasses dict dt firn float int list object pydantic str tuple`
 
 // pythonImports has the statement that each name needs, in the order in which they are written.
 var pythonImports = [][2]string{
-	{"dt", "import datetime as "}, {"dataclass", "from dataclasses import "}, {"Decimal", "from decimal import "},
+	{"dataclasses", "import "}, {"dt", "import datetime as "}, {"dataclass", "from dataclasses import "}, {"Decimal", "from decimal import "},
 	{"Annotated Final Literal", "from typing import "}, {"UUID", "from uuid import "},
 }
 
@@ -102,6 +102,10 @@ func (w *python) annotation(sh shape) string {
 	}
 	text := pythonTypes[sh.kind]
 	switch sh.kind {
+	case unknownKind:
+		if w.isPydantic {
+			text = "firn.pydantic.Json"
+		}
 	case doubleKind:
 		text = w.use("firn") + ".Double"
 	case decimalKind:

@@ -35,7 +35,7 @@ func (w *python) writeClass(r *record, decorators string) {
 		w.writeField(names[i], f)
 	}
 	if r.others == keepsOthers && !w.isPydantic {
-		fmt.Fprintf(w, "    %s: %s.Others = frozendict()\n", names[len(stored)], w.use("firn"))
+		fmt.Fprintf(w, "    %s: %s.Others = %s.field(default_factory=dict, hash=False)\n", names[len(stored)], w.use("firn"), w.use("dataclasses"))
 	}
 }
 
@@ -43,6 +43,8 @@ func (w *python) writeField(name string, f field) {
 	annotation, initial := w.annotation(f.shape), ""
 	switch mayBeNull := f.shape.nullable || f.shape.kind == unknownKind; {
 	case !f.optional:
+	case !mayBeNull && w.isPydantic:
+		annotation, initial = "firn.pydantic.Omittable["+annotation+"]", " = None"
 	case !mayBeNull:
 		annotation, initial = w.use("firn")+".Omittable["+annotation+"]", " = None"
 	case w.isPydantic:
@@ -79,6 +81,7 @@ func (w *python) writeState(name string, t *schematype.Type) {
 	if sh := w.writeParts(name, t); sh.isRecordNamed(name) {
 		w.writeClass(sh.record, "")
 	} else {
+		w.imports["firn.pydantic"] = w.isPydantic
 		fmt.Fprintf(w, "\n\ntype %s = %s\n", name, w.annotation(sh))
 	}
 }

@@ -22,8 +22,8 @@ class ChangedResultValue(firn.pydantic.Model, extra="forbid"):
 @firn.event("Changed", extra="ignore")
 class Changed(firn.pydantic.Model, extra="ignore"):
     phone: firn.pydantic.MayBeAbsent[str | None] = firn.ABSENT
-    anything: firn.pydantic.MayBeAbsent[object] = firn.ABSENT
-    result: firn.Omittable[ChangedResultError | ChangedResultValue] = None
+    anything: firn.pydantic.MayBeAbsent[firn.pydantic.Json] = firn.ABSENT
+    result: firn.pydantic.Omittable[ChangedResultError | ChangedResultValue] = None
 
 
 @firn.event("Closed")
@@ -48,7 +48,7 @@ class Money(firn.pydantic.Model, extra="forbid"):
 
 class PlacedLinesItem(firn.pydantic.Model, extra="forbid"):
     unit_price: Annotated[Money, pydantic.Field(alias="unit-price")]
-    weight: firn.Omittable[Annotated[firn.Double, pydantic.Field(ge=0)]] = None
+    weight: firn.pydantic.Omittable[Annotated[firn.Double, pydantic.Field(ge=0)]] = None
 
 
 class PlacedPaymentCard(firn.pydantic.Model, extra="forbid"):
@@ -73,9 +73,9 @@ class Placed(firn.pydantic.Model, extra="forbid"):
     lines: list[PlacedLinesItem]
     payment: PlacedPaymentCard | PlacedPaymentCash
     note: str | None
-    reference: firn.Omittable[str | Decimal] = None
-    labels: firn.Omittable[dict[str, bool]] = None
-    proto: Annotated[firn.Omittable[int], pydantic.Field(alias="__proto__")] = None
+    reference: firn.pydantic.Omittable[str | Decimal] = None
+    labels: firn.pydantic.Omittable[dict[str, bool]] = None
+    proto: Annotated[firn.pydantic.Omittable[int], pydantic.Field(alias="__proto__")] = None
 
 
 @firn.event("order.paid", extra="ignore")
@@ -99,7 +99,7 @@ class ContactState(firn.pydantic.Model, extra="ignore"):
 
 class OrderTotalState(firn.pydantic.Model, extra="forbid"):
     total: Decimal
-    from_: Annotated[firn.Omittable[str], pydantic.Field(alias="from")] = None
+    from_: Annotated[firn.pydantic.Omittable[str], pydantic.Field(alias="from")] = None
 
 
 class Folds:
@@ -121,7 +121,7 @@ class OrdersRow(firn.pydantic.Model, extra="forbid"):
     from_: Annotated[str | None, pydantic.Field(alias="from")]
     at: dt.datetime | None
     total: Decimal | None
-    lines: object
+    lines: firn.pydantic.Json
     weight: float | None
     open: bool | None
     position: Annotated[int, pydantic.Field(alias="_position")]
@@ -133,7 +133,7 @@ class OrdersFromRow(firn.pydantic.Model, extra="forbid"):
     total: Decimal
     at: dt.datetime | None
     weight: float | None
-    first: object
+    first: firn.pydantic.Json
 
 
 def orders_from(

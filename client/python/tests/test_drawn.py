@@ -231,7 +231,7 @@ def raw(http: httpx.Client, stream: str) -> Any:
 
 def is_refused_as_input(event: Stored) -> bool:
     """A model reads these from the store, but is not made from them."""
-    return event.type == "WithoutTypes" or "1e40" in event.text
+    return event.type == "WithoutTypes" or "1e400" in event.text
 
 
 def failures(db: Firn, http: httpx.Client, events: Any, kind: str, event: Stored) -> Iterator[str]:

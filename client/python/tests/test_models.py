@@ -84,8 +84,9 @@ def test_a_request_is_stored_as_it_was_sent(shop: Firn) -> None:
 
 def test_without_the_route_no_long_number_is_rounded(shop: Firn) -> None:
     plain = service(shop, APIRoute)
-    refusal = plain.post("/orders/long", content=total("12345678901234567.89"))
-    assert refusal.status_code == 422 and "ExactRoute" in refusal.text
+    for amount in "12345678901234.567", "100000000000000000.01":
+        refusal = plain.post("/orders/long", content=total(amount))
+        assert refusal.status_code == 422 and "ExactRoute" in refusal.text
     for amount in "0.1", '"0.12345678901234567890"':
         plain.post("/orders/long", content=total(amount).replace('"ann"', '"bob"')).raise_for_status()
     amounts = [event.data["total"]["amount"] for event in shop.read("order-long")]
@@ -102,6 +103,8 @@ def test_without_the_route_no_long_number_is_rounded(shop: Firn) -> None:
         placed(payment='{"kind":"card","number":true}'),
         placed(lines='[{"unit-price":{"amount":1,"currency":"EUR"},"weight":-0.5}]'),
         placed(discount="5"),
+        placed(proto="5"),
+        total("NaN"),
         total("1e9999999999"),
         total('"1e9999999999"'),
     ],
@@ -116,7 +119,7 @@ def test_a_request_outside_the_schema_is_refused(shop: Firn, body: str) -> None:
 def test_null_and_no_field_stay_apart(shop: Firn, body: dict[str, Any]) -> None:
     answer = service(shop, APIRoute).post("/contacts/1", json=body).raise_for_status().json()
     assert list(shop.read("contact-1"))[-1].data == body
-    assert answer.keys() == {"result", *body}
+    assert answer == body
 
 
 def test_the_openapi_document_has_the_bounds(shop: Firn) -> None:
@@ -125,6 +128,12 @@ def test_the_openapi_document_has_the_bounds(shop: Firn) -> None:
     assert sender["minLength"] == 1 and sender["description"].startswith("Ends no comment")
     phone = document.json()["components"]["schemas"]["Changed"]["properties"]["phone"]
     assert phone == {"anyOf": [{"type": "string"}, {"type": "null"}], "title": "Phone"}
+
+
+def test_the_constructor_takes_the_names_of_attributes() -> None:
+    money = models.Money(amount=Decimal("0.10"), currency="EUR")
+    line = models.PlacedLinesItem(unit_price=money)
+    assert line.model_dump(mode="json") == {"unit-price": {"amount": "0.10", "currency": "EUR"}}
 
 
 def test_an_event_from_before_a_bound_is_read(db: Firn) -> None:

@@ -111,6 +111,8 @@ test("times keep their microseconds in each zone and century", async (t) => {
       const text = `${day} 23:59:59.000001`;
       assert.equal(await store("timestamptz", () => timeOf(text)), `${text}+00`, zone);
     }
+    const last = await store("timestamptz", () => timeOf("2026-12-31 23:59:59.999999999"));
+    assert.equal(last, "2026-12-31 23:59:59.999999+00");
     const first = await store("timestamptz", () => timeOf("0000-06-01 00:00:00.000001"));
     assert.equal(first, "0001-06-01 00:00:00.000001+00 BC");
   }

@@ -222,7 +222,7 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
     """Objects with the same names and JSON types need the same steps, so these are worked out once."""
     plans: dict[tuple[object, ...], _Plan] = {}
     new, set_attribute = object.__new__, object.__setattr__
-    make, keeper = _maker(cls), marks_of(cls).others
+    make, keeper, is_model = _maker(cls), marks_of(cls).others, is_generated_model(cls)
 
     def decode(data: Any) -> Any:
         if type(data) is not dict:
@@ -252,13 +252,13 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
         others = {name: values.pop(name) for name in plan.others}
         if plan.attributes:
             values = {plan.attributes[name]: value for name, value in values.items()}
-        if keeper and make is cls:
+        if keeper and not is_model:
             values[keeper] = others
         try:
             instance = make(**values)
         except ValueError as error:  # of __post_init__
             raise Misfit("", f"{cls.__name__} rejects the value: {error}") from error
-        if keeper and make is not cls:
+        if keeper and is_model:
             getattr(instance, keeper).update(others)
         return instance
 

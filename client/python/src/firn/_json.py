@@ -35,7 +35,7 @@ def loads(text: str | bytes) -> Any:
 
 def loads_request(text: str | bytes | bytearray) -> Any:
     """Like `loads`, for text that anybody may have sent."""
-    return json.loads(text, parse_float=_bounded_decimal)
+    return json.loads(text, parse_float=_bounded_decimal, parse_constant=int)  # int refuses NaN
 
 
 def _bounded_decimal(text: str) -> Decimal:

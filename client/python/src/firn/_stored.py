@@ -1,6 +1,5 @@
 """Annotations that say how a field of a dataclass, or of a generated model, is stored."""
 
-from collections.abc import Mapping
 from dataclasses import MISSING, dataclass, fields
 from enum import Enum
 from functools import lru_cache
@@ -8,14 +7,14 @@ from typing import Annotated, Any, Final, Literal, TypeAlias, TypeVar, get_args,
 
 T = TypeVar("T")
 
-_OMIT_NONE, _OTHERS, _ROOT, NEAREST = object(), object(), object(), object()
+OMIT_NONE, _OTHERS, _ROOT, NEAREST = object(), object(), object(), object()
 
 # A `type` statement would hide the mark from get_type_hints.
-Omittable: TypeAlias = Annotated[T | None, _OMIT_NONE]  # noqa: UP040
+Omittable: TypeAlias = Annotated[T | None, OMIT_NONE]  # noqa: UP040
 """As in `tip: Omittable[int] = None`. The field is left out of the data if it is None."""
 
-Others: TypeAlias = Annotated[Mapping[str, object], _OTHERS]  # noqa: UP040
-"""As in `others: Others = frozendict()`. It has the fields of the data that the class does not declare."""
+Others: TypeAlias = Annotated[dict[str, object], _OTHERS]  # noqa: UP040
+"""It has the fields of the data that the class does not declare."""
 
 Root: TypeAlias = Annotated[T, _ROOT]  # noqa: UP040
 """As in `root: Root[list[str]]`. The only field of its class is the whole data."""
@@ -91,7 +90,7 @@ def marks_of(cls: Any) -> Marks:
         root = "root" if cls.__pydantic_root_model__ else None
     if len(set(stored.values())) < len(stored):
         raise TypeError(f"two fields of {cls.__name__} are stored under one name; correct their StoredAs")
-    left_out: dict[str, Absent | None] = {name: None for name in stored if _OMIT_NONE in marks[name]}
+    left_out: dict[str, Absent | None] = {name: None for name in stored if OMIT_NONE in marks[name]}
     left_out |= {name: ABSENT for name in stored if defaults[name] is ABSENT}
     required = [key for name, key in stored.items() if defaults[name] is MISSING]
     are_plain = not (left_out or others or root) and list(stored) == list(stored.values())
