@@ -151,6 +151,6 @@ for kind in STATUS:
 
 @app.exception_handler(RequestValidationError)
 async def refuse_input(_: Request, error: RequestValidationError) -> Response:
-    """FastAPI's own answer repeats the input, and fails if that is NaN or broken Unicode."""
+    """FastAPI's own answer repeats the input, and fails if that is broken Unicode."""
     problems = [{key: problem[key] for key in ("loc", "msg", "type")} for problem in error.errors()]
     return JSONResponse({"detail": problems}, 422)

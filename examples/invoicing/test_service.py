@@ -136,8 +136,9 @@ def test_a_careless_order_is_refused(acme: httpx.Client, change: Any) -> None:
 
 def test_what_a_bank_may_send(acme: httpx.Client) -> None:
     path = f"/invoices/{issue(acme)['id']}/payments"
-    for amount in ("NaN", '5, "currency": "JPY"', "0.001", "1.000000000000000001"):
+    for amount in ('5, "currency": "JPY"', "0.001", "1.000000000000000001"):
         assert acme.post(path, content=f'{{"reference": "2027/1", "amount": {amount}}}').status_code == 422
+    assert acme.post(path, content='{"reference": "2027/1", "amount": NaN}').status_code == 400
     assert acme.post(path, content='{"reference": "2027/1", "amount": 1.00}').json()["owed"] == "19.29"
 
 
