@@ -145,7 +145,7 @@ func TestSchemaByManyGoroutines(t *testing.T) {
 }
 
 func TestURITemplates(t *testing.T) {
-	schema, err := NewSchema([]byte(`{"format":"uri-template"}`))
+	schema, err := upcaster.NewSchema([]byte(`{"format":"uri-template"}`))
 	if err != nil {
 		t.Fatal(err)
 	}
