@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	paidSchema  = `{type: Paid, category: pay, schema: {required: [cents], properties: {cents: {type: integer}}}}`
+	paidSchema  = `{type: Paid, category: pay, schema: {type: object, required: [cents], properties: {cents: {type: integer}}}}`
 	paysView    = `{view: pays, category: pay, columns: {cents: integer, zone: text, at: time}}`
 	paysTest    = `{test: paid, given: [{stream: pay-1, type: Paid, data: {cents: 7}}], expect: [{rows: pays, equals: [{cents: 7}]}]}`
 	foldOfPays  = "fold: pay\ncategory: pay\ninitial: {sum: 0}\non: {Paid: .sum += $event.data.cents}\nconstraints: {positive: .sum >= 0}\n"
