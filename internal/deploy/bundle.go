@@ -138,7 +138,7 @@ func (b *Bundler) withID(id string, from *schemaFile) []*schemaFile {
 }
 
 // target returns the URL of the file that a reference means. That is the file at its path, unless exactly
-// one other has the id that it stands for. So ids need not match the places of their files.
+// one other has the id that it resolves to. So ids need not match the places of their files.
 func (b *Bundler) target(f *schemaFile, ref string) string {
 	byPath, id, hasBase := resolve(f.url, ref), ref, strings.Contains(f.id, "://")
 	if hasBase {
