@@ -35,7 +35,8 @@ const (
 	ErrStale           Kind = 23 // the consumer no longer holds the delivery; see Token
 	ErrProgram         Kind = 24 // a fold, an upcaster or a condition failed on its input
 	ErrDeletedSince    Kind = 25 // the append of a new stream is stored already, and the stream was deleted since
-	ErrIncomplete      Kind = 26 // an erasure has left personal data, or would; see Error.Erasure
+	ErrIncomplete      Kind = 26 // an erasure or a purge has left data, or would; see Error.Erasure
+	ErrMissed          Kind = 27 // events were removed before a subscription or a group got them
 )
 
 // kindNames are a format: apply stores them in the events of schedules, and clients recognise them.
@@ -47,7 +48,7 @@ var kindNames = [...]string{
 	ErrUnauthenticated: "unauthenticated", ErrForbidden: "forbidden", ErrOtherHistory: "other-history",
 	ErrUnsupported: "unsupported", ErrBusy: "busy", ErrBeforeStore: "before-store",
 	ErrAlreadyExists: "already-exists", ErrTimeout: "timeout", ErrStale: "stale",
-	ErrProgram: "program", ErrDeletedSince: "deleted-since", ErrIncomplete: "incomplete",
+	ErrProgram: "program", ErrDeletedSince: "deleted-since", ErrIncomplete: "incomplete", ErrMissed: "missed",
 }
 
 // Kinds returns every kind, in order of number.
@@ -99,7 +100,7 @@ type Error struct {
 	Stream    string         // the stream concerned, if there is one
 	Conflict  *ConflictError // set if Kind is ErrConflict and an expectation was not met
 	Leader    string         // ErrNotLeader: the leader's address for clients; "": unknown
-	Positions []Position     `wire:"max=writesMax"` // ErrIDReused: where the id is stored; ErrTombstoned, ErrDeleted: where that happened; ErrDeletedSince: both; ErrProgram: the event
+	Positions []Position     `wire:"max=writesMax"` // ErrIDReused: where the id is stored; ErrTombstoned, ErrDeleted: where that happened; ErrDeletedSince: both; ErrProgram, ErrMissed: the first such event
 	IDs       []ID           `wire:"max=writesMax"` // ErrUnknown, ErrIDReused, ErrPartialRepeat: the ids concerned
 
 	Condition *ConditionError `wire:"optional"` // set if Kind is ErrConflict and a [Condition] failed

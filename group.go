@@ -52,6 +52,35 @@ type Group struct {
 	// They are not delivered again when the stream continues. An update with nil keeps them, and one with
 	// an empty list removes them.
 	BypassTypes []string `wire:"optional,nil,max=typesMax"`
+
+	// Rate and Concurrency limit the deliveries to all consumers together. Zero: no limit.
+	Rate        Rate   `wire:"since=2"`
+	Concurrency uint32 `wire:"since=2"` // deliveries that are unsettled at the same time
+
+	// SkipHidden passes the events that are deleted, truncated or expired before they are handled.
+	// Otherwise the group gets them, and scavenges leave them for as long as Hold; default 7 days.
+	SkipHidden bool          `wire:"since=2"`
+	Hold       time.Duration `wire:"since=2"`
+
+	// Lost names the events that a scavenge has removed although the group had not settled them. The
+	// group delivers nothing until it is resumed by name. CreateGroup and UpdateGroup ignore it.
+	Lost string `wire:"since=2"`
+}
+
+// Rate allows so many events in any period of a length. The zero Rate is no limit.
+type Rate struct {
+	Events uint32
+	Per    time.Duration
+}
+
+// Hold describes the hidden events that scavenges leave, because they are still needed.
+type Hold struct {
+	Kind   string    `json:"kind"` // What needs them: `group`
+	Name   string    `json:"name"`
+	Events uint64    `json:"events"`
+	Bytes  uint64    `json:"bytes"`
+	Since  time.Time `json:"since"` // When the first of them was hidden
+	Until  time.Time `json:"until"` // From then on, a scavenge removes that event
 }
 
 // Strategy says which consumer of an unordered group gets an event.
@@ -166,7 +195,7 @@ type GroupInfo struct {
 	Consumers uint32        `json:"consumers"`                        // An HTTP worker is counted while it is waiting for deliveries or holds any
 	Delivered float64       `json:"delivered_per_second" wire:"rate"` // Deliveries per second over the last minute
 	Settled   float64       `json:"settled_per_second" wire:"rate"`   // Answers per second over the last minute
-	Hidden    uint64        `json:"hidden" wire:"optional"`           // Events that were deleted, truncated or expired before the group handled them
+	Hidden    uint64        `json:"hidden" wire:"optional"`           // Events that the group has passed, because they were hidden or removed
 
 	// The position after which a new filter applies. It is set only if the group is further than the position that it has
 	// passed, as it is while an earlier event is in flight or being retried
@@ -175,6 +204,8 @@ type GroupInfo struct {
 	// The number of events that are waiting for a parked event. They are not part of the lag
 	WaitingEvents    uint64 `json:"waiting_events" openapi:"required: false" wire:"optional"`
 	WaitingEstimated bool   `json:"waiting_estimated,omitempty" wire:"optional"` // That number is from an earlier or incomplete count
+
+	Held *Hold `json:"held,omitempty" wire:"since=2"` // The hidden events that it has yet to settle, as last counted
 }
 
 // ParkedEvent is an event that a group has set aside.

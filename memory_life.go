@@ -140,6 +140,8 @@ type status struct {
 	next  Revision // the revision of the next event; 0: never written
 	first Revision // the first visible revision; equal to next if no event is visible
 
+	truncated Revision // the revisions below it are
+
 	limits   Limits // the stream's own
 	metadata []byte
 }
@@ -154,11 +156,14 @@ func (m *memory) status(stream string, b bound) status {
 	}
 	tombstoned := Position(0)
 	for _, c := range m.changes[stream] {
+		if b.asThen && c.position > b.position {
+			break
+		}
 		switch life := c.life.(type) {
 		case Tombstone:
 			tombstoned = c.position
 		case Truncate:
-			s.first = max(s.first, life.Before)
+			s.first, s.truncated = max(s.first, life.Before), max(s.truncated, life.Before)
 		}
 		if c.position > b.position {
 			continue
@@ -259,6 +264,7 @@ type bound struct {
 	position Position
 	time     time.Time
 	open     bool // the query named a moment, and events with a time up to it may still be appended
+	asThen   bool // later truncations and tombstones do not count
 }
 
 // present is the bound of a query without one.

@@ -200,11 +200,14 @@ func (m *memory) describe(name string, s status, b bound, bytes bool) StreamInfo
 }
 
 // Subscribe looks at each position once, in order, and then waits for new ones.
-// Whether an event is visible is decided when its position is reached.
 func (m *memory) Subscribe(ctx context.Context, q Query) iter.Seq2[Message, error] {
 	q = q.Clone()
 	return func(yield func(Message, error) bool) {
-		at, err := m.beginning(ctx, q)
+		q := q
+		at, err := m.beginning(ctx, &q)
+		if err == nil && at < q.Began.Position && !yield(m.mark(Checkpoint, at).with(q.Began), nil) {
+			return
+		}
 		caughtUp := false
 		for err == nil {
 			var messages []Message
@@ -216,7 +219,7 @@ func (m *memory) Subscribe(ctx context.Context, q Query) iter.Seq2[Message, erro
 				messages = append(messages, m.mark(Checkpoint, at))
 			}
 			for _, message := range messages {
-				if !yield(message, nil) {
+				if !yield(message.with(q.Began), nil) {
 					return
 				}
 			}
@@ -226,6 +229,14 @@ func (m *memory) Subscribe(ctx context.Context, q Query) iter.Seq2[Message, erro
 		}
 		yield(Message{}, err)
 	}
+}
+
+// with gives a mark the subscription's beginning, if it has yet to reach that.
+func (m Message) with(began Beginning) Message {
+	if m.Mark != nil && m.Mark.At < began.Position {
+		m.Mark.Began = began
+	}
+	return m
 }
 
 // sentThrough returns the position up to which the messages show that everything was
@@ -248,8 +259,8 @@ func (m *memory) mark(kind MarkKind, at Position) Message {
 }
 
 // beginning returns the position after which the subscription starts. That is
-// the head if q.From is a moment in the future.
-func (m *memory) beginning(ctx context.Context, q Query) (Position, error) {
+// the head if q.From is a moment in the future. If it starts anew, q gets its Began.
+func (m *memory) beginning(ctx context.Context, q *Query) (Position, error) {
 	if err := q.CheckSubscribe(); err != nil {
 		return 0, err
 	}
@@ -257,14 +268,17 @@ func (m *memory) beginning(ctx context.Context, q Query) (Position, error) {
 		return 0, err
 	}
 	defer m.mu.Unlock()
-	if err := m.checkHistory(q); err != nil {
+	if err := m.checkHistory(*q); err != nil {
 		return 0, err
 	}
 	if err := q.CheckBeginning(m.head(), Revision(len(m.streams[q.Stream]))); err != nil {
 		return 0, err
 	}
+	if mayHide := len(m.changes)+len(m.shared) > 0; mayHide && !q.Resumes() {
+		q.Began = Beginning{m.head(), m.clock()}
+	}
 	at := Position(0)
-	for at < m.head() && !started(q, m.log[at]) {
+	for at < m.head() && !started(*q, m.log[at]) {
 		at++
 	}
 	return at, nil
@@ -298,8 +312,7 @@ func started(q Query, e Event) bool {
 }
 
 // after returns the messages for the positions after at, and the head that it
-// looked up to. If the stream that is followed is tombstoned, the error says
-// so.
+// looked up to. An error comes after the messages.
 func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Position, error) {
 	if err := m.lock(ctx, Consistency{}); err != nil {
 		return nil, at, err
@@ -318,8 +331,13 @@ func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Po
 		begun := q.From.Kind() == PointRevision || begins(q.From, e, false)
 		switch {
 		case selects(ofAnyType, e) && (q.Stream == "" || q.Stream == e.Stream):
-			if s := m.status(e.Stream, present); q.WantsEvent(&e) && s.first <= e.Revision && e.Revision < s.next {
+			s := m.status(e.Stream, present)
+			switch {
+			case !q.WantsEvent(&e) || s.state == Tombstoned || m.wasHidden(&e, q.Began):
+			case e.Revision >= s.truncated:
 				messages = append(messages, Message{Event: e})
+			case !q.AcceptMissed:
+				return messages, e.Position, Missed(e.Stream, e.Revision, s.truncated-1, e.Position)
 			}
 		case changed && follows(q, stream, life) && begun:
 			messages = append(messages, Message{Mark: &Mark{Kind: LifeMark, At: e.Position, History: m.history, Stream: stream, Life: life, Time: e.Time, Actor: e.Actor}})
@@ -333,6 +351,11 @@ func (m *memory) after(ctx context.Context, q Query, at Position) ([]Message, Po
 		}
 	}
 	return messages, m.head(), nil
+}
+
+// wasHidden reports whether an event was hidden when a subscription started anew.
+func (m *memory) wasHidden(e *Event, began Beginning) bool {
+	return e.Position <= began.Position && e.Revision < m.status(e.Stream, bound{position: began.Position, time: began.Time, asThen: true}).first
 }
 
 // follows reports whether the subscription gets a mark for a change to stream.

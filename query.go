@@ -128,6 +128,13 @@ type Query struct {
 	// [ErrOtherHistory]. This reveals a rollback of all disks, which keeps the history id. The time
 	// may be cut to milliseconds. See [Query.ResumeAfter].
 	CheckpointTime time.Time
+
+	// Began is the newest [Mark].Began that a subscription which resumes has received.
+	Began Beginning
+
+	// AcceptMissed lets a subscription continue past events that were truncated or scavenged before it
+	// read them. Without it, it ends there with [ErrMissed].
+	AcceptMissed bool
 }
 
 // StreamQuery selects streams, sorted by name.

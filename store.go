@@ -70,6 +70,10 @@ type Store interface {
 	// a moment in the future. A slow consumer slows down nobody else and loses
 	// nothing.
 	//
+	// A subscription that starts anew leaves out what is hidden then. It gets every other event, also
+	// one that is deleted or expires before it is read, unless its stream is tombstoned. At an event
+	// that was truncated or scavenged, it ends with ErrMissed; see [Query].AcceptMissed.
+	//
 	// Errors: ErrInvalid (see [Query.CheckSubscribe]), ErrOtherHistory if
 	// q.History or q.CheckpointTime is set and is not the store's, or q.From comes
 	// after the next event (see [Query.CheckBeginning]), ErrTombstoned if q.Stream

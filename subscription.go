@@ -2,6 +2,8 @@ package firn
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -28,12 +30,71 @@ type Mark struct {
 	// position 0.
 	Time  time.Time
 	Actor string
+
+	// Began belongs to the checkpoint. It is zero once the subscription has read what the store had
+	// when it started anew, and if nothing was hidden then.
+	Began Beginning `wire:"since=2"`
+}
+
+// Beginning says when a subscription started anew. It never gets what was hidden then, and does not
+// miss it.
+type Beginning struct {
+	Position Position // the head
+	Time     time.Time
+}
+
+// IsZero reports whether there is no beginning.
+func (b Beginning) IsZero() bool { return b.Position == 0 }
+
+// String returns the text that clients store and send back.
+func (b Beginning) String() string {
+	if b.IsZero() {
+		return ""
+	}
+	return fmt.Sprintf("%d.%d", b.Position, b.Time.UnixMicro())
+}
+
+// MarshalText returns the text of String.
+func (b Beginning) MarshalText() ([]byte, error) { return []byte(b.String()), nil }
+
+// UnmarshalText reads the text of String.
+func (b *Beginning) UnmarshalText(text []byte) error {
+	if *b = (Beginning{}); len(text) == 0 {
+		return nil
+	}
+	before, after, _ := strings.Cut(string(text), ".")
+	position, positionErr := strconv.ParseUint(before, 10, 63)
+	micros, timeErr := strconv.ParseUint(after, 10, 58)
+	if positionErr != nil || timeErr != nil {
+		return Errorf(ErrInvalid, "%.64q is not a valid value for began; pass the one that came with the checkpoint", text)
+	}
+	*b = Beginning{Position(position), time.UnixMicro(int64(micros)).UTC()}
+	return nil
+}
+
+// Resumes reports whether a subscription continues after a checkpoint. Otherwise it starts anew.
+func (q *Query) Resumes() bool {
+	hasCheckpoint := !q.History.IsZero() && q.From.kind == PointPosition
+	return q.From.followsEvent() || hasCheckpoint || !q.Began.IsZero()
+}
+
+// Missed returns the error of a subscription that cannot get some revisions of a stream. The first
+// one is at a position.
+func Missed(stream string, first, last Revision, at Position) *Error {
+	revisions := fmt.Sprintf("revisions %d to %d", first, last)
+	if first == last {
+		revisions = fmt.Sprintf("revision %d", first)
+	}
+	e := Errorf(ErrMissed, "the subscription has missed %s of stream %q, from position %d on: a truncation or a scavenge came first; "+
+		"start again without a checkpoint and rebuild the read model, or accept missed events (--accept-missed)", revisions, stream, at)
+	e.Stream, e.Positions = stream, []Position{at}
+	return e
 }
 
 // ResumeAfter returns the query for what follows a mark. It fails with [ErrOtherHistory] if the
 // store no longer has the events that led to the mark.
 func (q Query) ResumeAfter(m Mark) Query {
-	q.From, q.History, q.CheckpointTime = PositionPoint(m.At+1), m.History, m.Time
+	q.From, q.History, q.CheckpointTime, q.Began = PositionPoint(m.At+1), m.History, m.Time, m.Began
 	return q
 }
 
@@ -74,6 +135,8 @@ func (q *Query) CheckBeginning(head Position, next Revision) error {
 	case q.From.kind == PointPosition && q.From.Position() > head+1:
 		e = Errorf(ErrOtherHistory, "cannot resume at position %d, because the store ends at position %d", q.From.Position(), head)
 		e.Positions = []Position{q.From.Position(), head}
+	case q.Began.Position > head:
+		e = Errorf(ErrOtherHistory, "cannot resume a subscription that began at position %d, because the store ends at position %d", q.Began.Position, head)
 	case q.From.kind == PointRevision && q.From.Revision() > next && next == 0:
 		e = Errorf(ErrOtherHistory, "cannot resume at revision %d of stream %q, because it has no events", q.From.Revision(), q.Stream)
 	case q.From.kind == PointRevision && q.From.Revision() > next:

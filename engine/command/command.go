@@ -175,6 +175,12 @@ const (
 	VersionErasedReasons = Version8 // an Erase may remove the reasons of a group's failures
 	VersionCheckedRules  = Version8 // new definitions are not lenient, and snapshots have marks for that
 
+	// VersionHolds: consumers get the events that are hidden before they reach them, and a scavenge
+	// may leave events.
+	VersionHolds = Version8
+
+	VersionGroupPace = Version8 // a group may have a rate and a concurrency
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version7

@@ -22,6 +22,9 @@ type Scavenged struct {
 	Layers   uint64 // number of layers that were searched
 	Events   uint64
 	Bytes    uint64 // size of the events' records
+
+	Holds []firn.Hold `wire:"since=2,max=32768"` // what it leaves
+	Lost  []string    `wire:"since=2,max=32768"` // what it removes although it was held, in words
 }
 
 func (*Scavenged) Kind() Kind { return KindScavenged }

@@ -1,6 +1,10 @@
 package wire
 
-import "time"
+import (
+	"time"
+
+	"github.com/firndb/firn"
+)
 
 // ClusterStatus answers Status with the members of the cluster and the state of
 // each, as the answering node sees them.
@@ -24,6 +28,8 @@ type ClusterStatus struct {
 	Tasks []TaskStatus `wire:"optional,max=32768"`
 
 	CopiedAt time.Time `wire:"since=2"` // when the node that answers first started on a copied data directory; zero: never
+
+	Holds []firn.Hold `wire:"since=2,max=32768"` // as the node that answers has last counted them
 }
 
 // NodeStatus describes one node.

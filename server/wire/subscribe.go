@@ -10,6 +10,10 @@ type Subscribe struct {
 	Credit uint64     // bytes; see Credit
 
 	Erasures bool `wire:"optional"` // the client knows firn.ErasureMark; otherwise it gets a checkpoint
+
+	// These belong to the query, whose layout Read shares.
+	Began        firn.Beginning `wire:"since=2"`
+	AcceptMissed bool           `wire:"since=2"`
 }
 
 func (*Subscribe) Kind() Kind { return KindSubscribe }

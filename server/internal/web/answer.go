@@ -95,6 +95,7 @@ var statusOf = map[firn.Kind]int{
 	firn.ErrProgram:         http.StatusUnprocessableEntity,
 	firn.ErrDeletedSince:    http.StatusConflict,
 	firn.ErrIncomplete:      http.StatusConflict,
+	firn.ErrMissed:          http.StatusGone,
 }
 
 // refusal is an error with a more specific status than that of its kind.
