@@ -16,6 +16,7 @@ const (
 	inFlightDefault    = 256
 	retryMinDefault    = time.Second
 	retryMaxDefault    = 5 * time.Minute
+	holdDefault        = 7 * 24 * time.Hour // not stored, so that 0.6 encodes the same definition
 
 	inFlightMax = 4096
 	delayMax    = 24 * time.Hour
@@ -139,6 +140,12 @@ type definition struct {
 	Erasures       bool          `json:"erasures,omitempty"`
 	Paused         bool          `json:"paused,omitempty"`
 	BypassTypes    []string      `json:"bypass_types,omitempty"`
+	RateEvents     uint32        `json:"rate_events,omitempty"`
+	RatePer        int64         `json:"rate_per_us,omitempty"`
+	Concurrency    uint32        `json:"concurrency,omitempty"`
+	SkipHidden     bool          `json:"skip_hidden,omitempty"`
+	Hold           int64         `json:"hold_us,omitempty"`
+	Lost           string        `json:"lost,omitempty"`
 }
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -151,7 +158,7 @@ func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
 		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures, g.Paused,
-		g.BypassTypes,
+		g.BypassTypes, g.Rate.Events, g.Rate.Per.Microseconds(), g.Concurrency, g.SkipHidden, g.Hold.Microseconds(), g.Lost,
 	})
 	if err != nil {
 		panic(err) // strings and numbers
@@ -172,6 +179,7 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 		From: firn.PositionPoint(d.After + 1), Unordered: d.Unordered, OnPark: firn.OnPark(max(0, slices.Index(onPark, d.OnPark))),
 		MaxAttempts: d.MaxAttempts, InFlight: d.InFlight, Extra: d.Extra, Strategy: firn.Strategy(max(0, slices.Index(strategies, d.Strategy))),
 		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax), BypassTypes: d.BypassTypes,
+		Rate: firn.Rate{Events: d.RateEvents, Per: micros(d.RatePer)}, Concurrency: d.Concurrency, SkipHidden: d.SkipHidden, Hold: micros(d.Hold), Lost: d.Lost,
 	})
 	return g, d.After, nil
 }

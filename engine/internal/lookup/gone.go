@@ -12,16 +12,15 @@ import (
 func (l *Reader) Gone(stream string, newest *keys.Life) (uint64, error) {
 	s := l.searchHorizon(stream)
 	s.newest = newest
-	if err := s.addGone(); err != nil {
+	if err := s.addGone(l.State.Scavenges); err != nil {
 		return 0, err
 	}
 	return s.firstRevision(l.State.ScavengedAt())
 }
 
 // addGone adds what was hidden at a scavenge.
-func (s *horizonSearch) addGone() error {
-	all := s.l.State.Scavenges
-	if len(all) == 0 || !keys.Removable(s.stream) {
+func (s *horizonSearch) addGone(all []keys.Scavenge) error {
+	if len(s.l.State.Scavenges) == 0 || !keys.Removable(s.stream) {
 		return nil
 	}
 	limited, err := s.l.wasLimited(firn.Category(s.stream))
@@ -32,7 +31,7 @@ func (s *horizonSearch) addGone() error {
 		s.Revision = max(s.Revision, s.newest.Gone)
 	}
 	if !limited {
-		all = all[len(all)-1:]
+		all = all[max(0, len(all)-1):]
 	}
 	for _, scavenge := range slices.Backward(all) {
 		if err := s.addScavenge(scavenge); err != nil {

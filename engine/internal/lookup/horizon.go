@@ -76,6 +76,10 @@ func (s *horizonSearch) find(b Bound) (err error) {
 			return err
 		}
 	}
+	scavenges := s.l.State.Scavenges
+	if b.AsThen {
+		s.newest, scavenges = s.life, s.l.State.ScavengesThrough(b.Position)
+	}
 	if s.newest != nil && !b.WithHidden {
 		s.Revision = removedBelow(s.newest)
 	}
@@ -85,7 +89,7 @@ func (s *horizonSearch) find(b Bound) (err error) {
 		}
 		s.expires = s.MaxAge > 0 || s.count > 0
 	}
-	return s.addGone()
+	return s.addGone(scavenges)
 }
 
 // removedBelow returns the revision below which a tombstone or a truncation hides all events.

@@ -94,6 +94,15 @@ func (s *State) ScavengedAt() firn.Position {
 	return s.Scavenges[len(s.Scavenges)-1].Position
 }
 
+// ScavengesThrough returns the scavenges of the list up to a position.
+func (s *State) ScavengesThrough(p firn.Position) []keys.Scavenge {
+	all := s.Scavenges
+	for len(all) > 0 && all[len(all)-1].Position > p {
+		all = all[:len(all)-1]
+	}
+	return all
+}
+
 // LayerAt returns the number of the layer that has a position.
 func (s *State) LayerAt(p firn.Position) uint32 {
 	if sealed, ok := layers.Find(s.Sealed, max(p, 1)); ok {
