@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/count"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -24,6 +25,9 @@ type CountQuery struct {
 	Types          []string // as stored; none: any. They imply ByType
 
 	ByCategory, ByType bool
+
+	// Unless it is zero, the events that are owed after this cutoff count in place of the visible ones.
+	OwedAfter command.Cutoff
 
 	// Upcaster must apply the upcasters that are defined in the store, because its results are cached
 	// until these change. nil: the types are the stored ones.
@@ -46,6 +50,9 @@ func (s Sight) Count(ctx context.Context, q CountQuery) iter.Seq2[Count, error] 
 		query := count.Query{
 			Store: s.engine.store, Cache: s.engine.counts, State: s.state, Now: record.Micros(s.now),
 			Selection: q.selection(), ByCategory: q.ByCategory, ByType: q.ByType || len(q.Types) > 0,
+		}
+		if q.OwedAfter.Position > 0 {
+			query.HiddenAfter, query.Now = q.OwedAfter.Position, q.OwedAfter.Micros
 		}
 		if query.ByType {
 			query.Upcaster = q.Upcaster

@@ -87,9 +87,7 @@ func (p Pin) bound(l *lookup.Reader, at firn.Point, stream string) (lookup.Bound
 func (p Pin) rewind(s *lookup.State) *lookup.State {
 	then := *s
 	then.Progress.Head = p.Head
-	for then.ScavengedAt() > p.Head {
-		then.Scavenges = then.Scavenges[:len(then.Scavenges)-1]
-	}
+	then.Scavenges = s.ScavengesThrough(p.Head)
 	return &then
 }
 

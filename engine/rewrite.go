@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/rewrite"
 )
 
@@ -33,16 +34,16 @@ func (e *Engine) Sweep(ctx context.Context, pace func(ctx context.Context, done 
 }
 
 // Sweepable counts what each node could remove after a scavenge now. now is the
-// caller's clock. It reads the whole store.
-func (e *Engine) Sweepable(ctx context.Context, now int64, pace func(ctx context.Context, done Swept, bytes uint64) error) (Swept, error) {
-	done, err := e.rewriter.Sweepable(ctx, now, paceOf(pace))
+// caller's clock, and kept may be nil. It reads the whole store.
+func (e *Engine) Sweepable(ctx context.Context, now int64, kept *command.Kept, pace func(ctx context.Context, done Swept, bytes uint64) error) (Swept, error) {
+	done, err := e.rewriter.Sweepable(ctx, now, kept, paceOf(pace))
 	return Swept(done), err
 }
 
 // EstimateSweepable is like Sweepable, but in a large store it reads only a few events of
 // each layer.
-func (e *Engine) EstimateSweepable(ctx context.Context, now int64, pace func(ctx context.Context, done Swept, bytes uint64) error) (Swept, error) {
-	done, err := e.rewriter.EstimateSweepable(ctx, now, paceOf(pace))
+func (e *Engine) EstimateSweepable(ctx context.Context, now int64, kept *command.Kept, pace func(ctx context.Context, done Swept, bytes uint64) error) (Swept, error) {
+	done, err := e.rewriter.EstimateSweepable(ctx, now, kept, paceOf(pace))
 	return Swept(done), err
 }
 

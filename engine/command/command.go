@@ -233,24 +233,30 @@ func FreesSpace(item []byte) bool {
 		r := codec.Reader{Rest: item[1:]}
 		return FreesSpace(r.Bytes())
 	}
-	return DeletesView(item)
+	// A group must be stopped before a scavenge takes what it holds, and deleting it ends its hold.
+	d, defines := defineIn(item)
+	return defines && d.Class == ClassGroup || DeletesView(item)
 }
 
 // DeletesView reports whether an encoded item ends the definition of a view.
 func DeletesView(item []byte) bool {
+	d, defines := defineIn(item)
+	return defines && d.Class == ClassView && len(d.Body) == 0
+}
+
+func defineIn(item []byte) (d Define, found bool) {
 	if len(item) == 0 {
-		return false
+		return d, false
 	}
 	r := codec.Reader{Rest: item[1:]}
 	switch Kind(item[0]) {
 	case KindSearched:
-		return DeletesView(r.Bytes())
+		return defineIn(r.Bytes())
 	case KindDefine:
-		var d Define
 		d.parseBody(&codec.Reader{Rest: r.Bytes()})
-		return d.Class == ClassView && len(d.Body) == 0
+		return d, true
 	}
-	return false
+	return d, false
 }
 
 // AppendItem appends an encoded item.

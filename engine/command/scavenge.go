@@ -35,6 +35,7 @@ func (s *Scavenge) parseBody(r *codec.Reader) {
 //	time  uvarint, µs since 1970, at least 1
 //	then as Scavenge
 //	salt  16 bytes, unless they are all 0; since VersionNoDigests
+//	kept  if there is one, which needs a salt; since VersionHolds
 type ScavengeAt struct {
 	Micros int64
 	Scavenge
@@ -42,6 +43,8 @@ type ScavengeAt struct {
 	// Salt is random, and stored nowhere but in the Raft log. The hash chain covers it, so
 	// once the entry is purged nobody can compute the chain from guesses of earlier events.
 	Salt firn.ID
+
+	Kept *Kept // nil: all that is hidden goes
 }
 
 func (*ScavengeAt) kind() Kind { return KindScavengeAt }
@@ -51,7 +54,10 @@ func (s *ScavengeAt) appendBody(dst []byte) []byte {
 	if s.Salt.IsZero() {
 		return dst
 	}
-	return append(dst, s.Salt[:]...)
+	if dst = append(dst, s.Salt[:]...); s.Kept == nil {
+		return dst
+	}
+	return s.Kept.Append(dst)
 }
 
 func (s *ScavengeAt) parseBody(r *codec.Reader) {
@@ -65,5 +71,8 @@ func (s *ScavengeAt) parseBody(r *codec.Reader) {
 		if copy(s.Salt[:], r.Take(len(s.Salt))); s.Salt.IsZero() {
 			r.Fail("salt")
 		}
+	}
+	if len(r.Rest) > 0 {
+		s.Kept = ReadKept(r)
 	}
 }

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"time"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
@@ -9,7 +11,7 @@ import (
 // Backlog tells which events a group has yet to handle. It goes by the stored progress, so it works
 // on any node.
 type Backlog struct {
-	engine   *engine.Engine
+	reader   *reader
 	group    firn.Group
 	progress engine.GroupProgress
 
@@ -19,13 +21,15 @@ type Backlog struct {
 }
 
 // NewBacklog returns the backlog of a group, whose types must be those that events are stored with.
-func NewBacklog(e *engine.Engine, g firn.Group) *Backlog {
+func NewBacklog(e *engine.Engine, g firn.Group, withDeleted bool, now time.Time) *Backlog {
 	progress, _ := e.GroupProgress(g.Name)
-	return &Backlog{engine: e, group: g, progress: progress}
+	rd := newReader(e, &g, func() time.Time { return now })
+	rd.withDeleted = withDeleted
+	return &Backlog{reader: rd, group: g, progress: progress}
 }
 
 // Has reports whether an event is unhandled, and whether it is parked. Its tags must include the
-// derived ones. Has does not check whether the event is hidden.
+// derived ones.
 func (b *Backlog) Has(e *firn.Event) (unhandled, parked bool, _ error) {
 	if err := b.readAsides(); err != nil {
 		return false, false, err
@@ -38,7 +42,11 @@ func (b *Backlog) Has(e *firn.Event) (unhandled, parked bool, _ error) {
 		return true, true, nil
 	}
 	q := query(&b.group)
-	return s.state.Unhandled() && FollowsStream(&b.group, e.Stream) && q.WantsEvent(e), false, nil
+	if !s.state.Unhandled() || !FollowsStream(&b.group, e.Stream) || !q.WantsEvent(e) {
+		return false, false, nil
+	}
+	hidden, err := b.reader.countHidden([]engine.Place{place})
+	return hidden == 0, false, err
 }
 
 // readAsides reads them all at once, because a caller asks about many events.
@@ -48,7 +56,7 @@ func (b *Backlog) readAsides() error {
 	}
 	b.asides, b.marks, b.holders = map[asideKey]*command.Aside{}, map[asideKey]*command.Aside{}, map[string]*command.Aside{}
 	// An event keeps the last of these states that it has.
-	for a, err := range scanAsides(b.engine, b.group.Name, 0, command.AsideAhead, command.AsideDropped, command.AsideDue, command.AsideParked, command.AsideQueued) {
+	for a, err := range scanAsides(b.reader.engine, b.group.Name, 0, command.AsideAhead, command.AsideDropped, command.AsideDue, command.AsideParked, command.AsideQueued) {
 		if err != nil {
 			return err
 		}

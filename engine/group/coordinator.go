@@ -182,6 +182,7 @@ func Start(o Options) *Coordinator {
 		// Numbers are never reused, even by another coordinator in the same epoch.
 		number: uint64(max(0, o.Now().UnixMicro())),
 	}
+	c.reader.skipsHidden.Store(skipsHidden(&o.Group))
 	c.next = c.newFlight()
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.rates.began = o.Now()
@@ -229,6 +230,7 @@ func (c *Coordinator) Update(g firn.Group) {
 	if !slices.Equal(c.group.BypassTypes, g.BypassTypes) {
 		c.newBypassTypes, c.view.known = true, false
 	}
+	c.reader.skipsHidden.Store(skipsHidden(&g))
 	c.group = g
 	c.dispatch()
 	c.mu.Unlock()

@@ -184,13 +184,15 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 	return g, d.After, nil
 }
 
-// WithPaused returns the body of a group's definition, paused or resumed.
+// WithPaused returns the body of a group's definition, paused or resumed. Resuming accepts its losses.
 func WithPaused(name string, body []byte, paused bool) ([]byte, error) {
 	g, after, err := Decode(name, body)
 	if err != nil {
 		return nil, err
 	}
-	g.Paused = paused
+	if g.Paused = paused; !paused {
+		g.Lost = ""
+	}
 	return Encode(&g, after), nil
 }
 

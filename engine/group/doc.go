@@ -15,7 +15,8 @@
 // delivered again (redeliver.go) leave their stream's order, and go through its queue (stream_queue.go).
 // standing.go says what all of this means for one event.
 //
-// Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
+// hidden.go says which hidden events a group gets, and hold.go has scavenges leave them.
+// Erased events are in erased.go, and
 // the setting Erasures is in erasures.go. Waiting for archived events is in archive.go.
 // The lag is in lag.go. What a consumer may buffer, and what a crash costs, is in prefetch.go.
 //

@@ -6,9 +6,15 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 )
 
-// A hidden event is never delivered. The group passes and counts it when it finds it
+// A group is owed every event that was not hidden when it was created, and scavenges leave those that it
+// has not settled; see hold.go. In this package, an event is hidden if it is not owed: it was hidden that
+// early, or is tombstoned, or was scavenged after all. For a group that skips hidden events, it is hidden
+// once readers cannot see it.
+//
+// Such an event is never delivered. The group passes and counts it when it finds it
 // hidden: as it reads it, as it hands it out, after an attempt has failed, or in a
 // review of what waits in memory. The count is stored with the step that passes the
 // event, so each event is counted once, whichever leader finds it.
@@ -21,7 +27,42 @@ func (rd *reader) hidden(events []engine.Place) ([]bool, error) {
 	if rd.withDeleted {
 		return rd.engine.HiddenWithDeleted(events)
 	}
-	return rd.engine.Hidden(events, rd.now())
+	owed, err := rd.owedAfter()
+	if err != nil {
+		return nil, err
+	}
+	if owed.Position == 0 {
+		return rd.engine.Hidden(events, rd.now())
+	}
+	return rd.engine.NotOwed(events, owed, rd.now())
+}
+
+// owedAfter returns zero if the group gets just the visible events.
+func (rd *reader) owedAfter() (command.Cutoff, error) {
+	if rd.skipsHidden.Load() || !rd.engine.MayHide() {
+		return command.Cutoff{}, nil
+	}
+	if known := rd.owed.Load(); known != nil {
+		return *known, nil
+	}
+	progress, found := rd.engine.GroupProgress(rd.group)
+	if !found {
+		return command.Cutoff{}, nil
+	}
+	owed, err := rd.engine.OwedAfter(progress.Created)
+	if err == nil && owed.Position > 0 {
+		rd.owed.Store(&owed)
+	}
+	return owed, err
+}
+
+// hidesReason reports for each event whether the reason of its failure is withheld, because that may
+// quote it. Those who may inspect a group can read what was deleted or has expired, as of the past.
+func (rd *reader) hidesReason(events []engine.Place) ([]bool, error) {
+	if rd.skipsHidden.Load() {
+		return rd.engine.Hidden(events, rd.now())
+	}
+	return rd.engine.HiddenWithDeleted(events)
 }
 
 // WithDeleted returns [Options.WithDeleted].

@@ -107,15 +107,22 @@ func (rd *reader) countBehind(ctx context.Context, g *firn.Group, stream string,
 // countSelected counts what a group would deliver of the events after one position, up to another.
 func (rd *reader) countSelected(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, err error) {
 	sight := rd.engine.Sight(rd.now())
+	owed, err := rd.owedAfter()
 	switch {
+	case err != nil:
+		return 0, err
 	case after >= through:
 		return 0, nil
 	case through-after <= readPositionsMax, rd.mustRead(g):
 		return rd.countExcept(ctx, g, after, through, func(firn.Position) (bool, error) { return false, nil })
 	case g.Stream != "":
-		n, err = sight.CountStream(g.Stream, after, through)
+		n, err = sight.CountStream(g.Stream, after, through, owed)
 	default:
-		n, err = countStreams(ctx, sight, g, after, through)
+		n, err = countStreams(ctx, sight, g, after, through, command.Cutoff{})
+		if visible := n; err == nil && owed.Position > 0 { // the visible ones are more if a limit was lifted
+			n, err = countStreams(ctx, sight, g, after, through, owed)
+			n = max(n, visible)
+		}
 	}
 	if err != nil || !g.Erasures {
 		return n, err
@@ -139,9 +146,9 @@ func (rd *reader) mustRead(g *firn.Group) bool {
 	return len(g.Match) > 0 || seesHidden || streamByType
 }
 
-func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after, through firn.Position) (n uint64, _ error) {
+func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after, through firn.Position, owed command.Cutoff) (n uint64, _ error) {
 	// The types are chosen here, so that groups of the same streams share the cached counts.
-	q := engine.CountQuery{From: after + 1, To: through, Category: g.Category, StreamPrefixes: g.StreamPrefixes, ByType: len(g.Types)+len(g.TypePrefixes) > 0}
+	q := engine.CountQuery{From: after + 1, To: through, Category: g.Category, StreamPrefixes: g.StreamPrefixes, ByType: len(g.Types)+len(g.TypePrefixes) > 0, OwedAfter: owed}
 	for count, err := range sight.Count(ctx, q) {
 		if err != nil {
 			return 0, err

@@ -21,7 +21,7 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 	if len(found) == 0 || err != nil {
 		return nil, err
 	}
-	hidden, err := c.o.Engine.Hidden(events, c.o.Now())
+	hidden, err := c.reader.hidesReason(events)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 	for i := range found {
 		all[i] = found[i].status()
 		if hidden[i] {
-			all[i].LastError = "" // it may quote the event
+			all[i].LastError = ""
 		}
 		if all[i].State.Unhandled() {
 			unhandled[all[i].Position] = &all[i]

@@ -29,10 +29,10 @@ func Asides(e *engine.Engine, group string) iter.Seq2[*command.Aside, error] {
 
 // Parked describes a parked event.
 func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (firn.ParkedEvent, error) {
-	parked, _, err := ParkedAlone(ctx, e, a, now)
+	parked, _, err := ParkedAlone(ctx, e, g, a, now)
 	if err == nil && a.Holds {
 		head, _ := e.Head()
-		rd := reader{engine: e, group: g.Name, now: func() time.Time { return now }}
+		rd := newReader(e, g, func() time.Time { return now })
 		err = engine.RetryAfterLoss(func() (err error) {
 			parked.Behind, err = rd.countBehind(ctx, g, parked.Stream, a.Position, head)
 			return err
@@ -42,7 +42,7 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 }
 
 // ParkedAlone is like Parked, but does not count the events that wait. It also returns the event's schema version.
-func ParkedAlone(ctx context.Context, e *engine.Engine, a *command.Aside, now time.Time) (_ firn.ParkedEvent, schema uint32, _ error) {
+func ParkedAlone(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (_ firn.ParkedEvent, schema uint32, _ error) {
 	event, err := parkedEvent(ctx, e, a)
 	if err != nil {
 		return firn.ParkedEvent{}, 0, err
@@ -51,12 +51,12 @@ func ParkedAlone(ctx context.Context, e *engine.Engine, a *command.Aside, now ti
 		Stream: event.Stream, Revision: event.Revision, Position: event.Position, ID: event.ID, Type: event.Type,
 		Attempts: a.Attempts, Reason: string(a.Reason), Time: record.Time(int64(a.Parked)),
 	}
-	hidden, err := e.Hidden([]engine.Place{{Stream: event.Stream, Revision: a.Revision}}, now)
+	hidden, err := newReader(e, g, func() time.Time { return now }).hidesReason([]engine.Place{{Stream: event.Stream, Revision: a.Revision}})
 	if err != nil {
 		return firn.ParkedEvent{}, 0, err
 	}
 	if hidden[0] {
-		parked.Reason = "" // it may quote the event
+		parked.Reason = ""
 	}
 	return parked, event.Schema, nil
 }

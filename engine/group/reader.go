@@ -2,6 +2,7 @@ package group
 
 import (
 	"iter"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -9,13 +10,22 @@ import (
 	"github.com/firndb/firn/engine/command"
 )
 
-// reader answers questions about a group from what the engine has stored. It has no state and knows
+// reader answers questions about a group from what the engine has stored. It knows
 // no coordinator, so any goroutine may use it, with or without a lock. Its methods are with their subjects.
 type reader struct {
 	engine      *engine.Engine
 	group       string
 	now         func() time.Time
 	withDeleted bool // see Options
+
+	skipsHidden atomic.Bool
+	owed        atomic.Pointer[command.Cutoff] // nil: not known yet
+}
+
+func newReader(e *engine.Engine, g *firn.Group, now func() time.Time) *reader {
+	rd := &reader{engine: e, group: g.Name, now: now}
+	rd.skipsHidden.Store(skipsHidden(g))
+	return rd
 }
 
 const asidePage = 256

@@ -129,9 +129,9 @@ func (rd *reader) describe(ctx context.Context, e *firn.UnsettledEvent, now time
 	if e.Due.IsZero() {
 		e.Due = now.UTC()
 	}
-	hidden, err := rd.engine.Hidden([]engine.Place{{Stream: e.Stream, Revision: uint64(e.Revision)}}, now)
+	hidden, err := rd.hidesReason([]engine.Place{{Stream: e.Stream, Revision: uint64(e.Revision)}})
 	if err == nil && hidden[0] {
-		e.LastError = "" // it may quote the event
+		e.LastError = ""
 	}
 	return err
 }

@@ -54,6 +54,7 @@ type Applier struct {
 	definitions *lookup.Definitions
 	groups      groups.Applier
 	scavenges   []keys.Scavenge // replaced, never changed
+	holdsBegan  command.Cutoff
 	archive     archive.State
 	bucket      keys.BucketRecord
 	loosenings  uint64 // see [command.MatchEpoch]
@@ -159,7 +160,7 @@ func (a *Applier) readerState() *lookup.State {
 	return &lookup.State{
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.store.Writer.Unsaved,
-		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive, Bucket: a.bucket,
+		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, HoldsBegan: a.holdsBegan, Archive: a.archive, Bucket: a.bucket,
 		Erased: a.erased, ErasedAt: a.erasedAt, Lives: a.lives, Facts: a.facts, LoosenedAt: a.loosenedAt,
 		StateHits: a.states.hits, StateMisses: a.states.miss, Loosenings: a.loosenings,
 	}

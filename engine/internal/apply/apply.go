@@ -222,6 +222,11 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 		if item.To < a.version {
 			return command.Result{}, firn.Errorf(firn.ErrInvalid, "the cluster is at version %d and cannot be downgraded to %d", a.version, item.To)
 		}
+		if a.version < command.VersionHolds && item.To >= command.VersionHolds {
+			if err := a.beginHolds(micros); err != nil {
+				return command.Result{}, err
+			}
+		}
 		a.revealed = a.version < command.VersionDeadlines // earlier settings have noted no match
 		a.version = item.To
 		a.value = keys.AppendNumber(a.value[:0], a.version)
@@ -231,10 +236,10 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 	case *command.Snapshot:
 		return a.snapshot(item)
 	case *command.Scavenge:
-		return a.scavenge(micros, 0, item)
+		return a.scavenge(micros, 0, item, nil)
 	case *command.ScavengeAt:
 		a.salted = a.salted || !item.Salt.IsZero()
-		result, err := a.scavenge(micros, item.Micros, &item.Scavenge)
+		result, err := a.scavenge(micros, item.Micros, &item.Scavenge, item.Kept)
 		if err == nil && !item.Salt.IsZero() {
 			err = a.outdateFindings(true)
 		}

@@ -90,6 +90,7 @@ func (a *Applier) load() error {
 		}},
 		{keys.MetaIdentity, func(_, value []byte) (err error) { a.identity, err = keys.ParseIdentity(value); return err }},
 		{keys.MetaScavenged, func(key, value []byte) (err error) { a.scavenges, err = keys.ParseScavenges(key, value); return err }},
+		{keys.MetaHolds, func(key, value []byte) (err error) { a.holdsBegan, err = keys.ParseHoldsBegan(key, value); return err }},
 		{keys.MetaBucket, func(key, value []byte) (err error) { a.bucket, err = keys.ParseBucketRecord(key, value); return err }},
 		{keys.MetaLoosenings, func(key, value []byte) (err error) { a.loosenings, err = keys.ParseNumber(key, value); return err }},
 		{keys.MetaVersion, func(key, value []byte) (err error) { a.version, err = keys.ParseNumber(key, value); return err }},

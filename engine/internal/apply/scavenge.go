@@ -20,11 +20,15 @@ import (
 // between the two. So a change of a stream's limits records what is gone by
 // then in the stream's state of life, and a scavenge before a change of any
 // category's limits stays in the list.
+//
+// A scavenge may keep hidden events; see [command.Kept]. The revisions that it names were not
+// gone before. An earlier cutoff could bring back what another scavenge has made gone, so that
+// one stays in the list too.
 
 // scavenge evaluates a scavenge and writes it. Everything before it is committed.
 // The scavenge seals the open layer, so that all events that are gone can be
 // removed. Ages are evaluated by the time own; 0 means the store's.
-func (a *Applier) scavenge(micros, own int64, item *command.Scavenge) (command.Result, error) {
+func (a *Applier) scavenge(micros, own int64, item *command.Scavenge, kept *command.Kept) (command.Result, error) {
 	if item.ID.IsZero() {
 		return command.Result{}, firn.Errorf(firn.ErrInvalid, "a scavenge has no id")
 	}
@@ -47,18 +51,45 @@ func (a *Applier) scavenge(micros, own int64, item *command.Scavenge) (command.R
 	if last := len(a.scavenges) - 1; last >= 0 {
 		ages = max(ages, a.scavenges[last].Time) // what is gone stays gone
 	}
+	if kept, err = a.keptAt(kept, ages); err != nil {
+		return command.Result{}, err
+	}
 	a.scavenging = a.version >= command.VersionCleared
 	defer func() { a.scavenging = false }()
 	if err := a.beginReview(micros, a.progress.Head+1); err != nil {
 		return command.Result{}, err
 	}
-	if err := a.systemEvent(system, micros, item.Actor, firn.Draft{ID: item.ID, Type: firn.TypeScavenged, ContentType: firn.JSON, Data: keys.ScavengedData(micros, ages)}); err != nil {
+	if err := a.systemEvent(system, micros, item.Actor, firn.Draft{ID: item.ID, Type: firn.TypeScavenged, ContentType: firn.JSON, Data: keys.ScavengedData(micros, ages, kept)}); err != nil {
 		return command.Result{}, err
 	}
-	a.scavenges = keys.WithScavenge(a.scavenges, keys.Scavenge{Position: a.progress.Head, Time: ages, Shared: a.progress.Totals.Shared})
+	a.scavenges = keys.WithScavenge(a.scavenges, keys.Scavenge{Position: a.progress.Head, Time: ages, Shared: a.progress.Totals.Shared, Kept: kept})
 	a.sealNow = true // events are removed from sealed layers only
 	a.value = keys.AppendScavenges(a.value[:0], a.scavenges)
 	return command.Result{Appended: firn.Appended{Position: a.progress.Head, Time: record.Time(micros)}}, a.set(keys.Meta(keys.MetaScavenged), a.value)
+}
+
+// keptAt checks the bound of a scavenge. It returns nil if that keeps nothing.
+func (a *Applier) keptAt(kept *command.Kept, ages int64) (*command.Kept, error) {
+	switch {
+	case kept == nil:
+		return nil, nil
+	case a.version < command.VersionHolds || kept.Position > a.progress.Head:
+		return nil, firn.Errorf(firn.ErrInvalid, "a scavenge that keeps events needs cluster version %d, and a cutoff before the head", command.VersionHolds)
+	case kept.Position < a.scavengedAt(): // it may name revisions that are gone by now
+		return nil, firn.Errorf(firn.ErrStale, "another scavenge has come first")
+	case len(kept.Categories)+len(kept.Streams) == 0 && kept.Position == a.progress.Head && kept.Micros >= ages:
+		return nil, nil
+	}
+	return kept, nil
+}
+
+// beginHolds notes that the cluster reaches VersionHolds. What is hidden by then is never held.
+func (a *Applier) beginHolds(micros int64) error {
+	if a.progress.Head == 0 {
+		return nil
+	}
+	a.holdsBegan = command.Cutoff{Position: a.progress.Head, Micros: micros}
+	return a.set(keys.Meta(keys.MetaHolds), keys.AppendHoldsBegan(nil, a.holdsBegan))
 }
 
 // hasScavenge reports whether an entry contains a scavenge. What is gone is

@@ -38,7 +38,7 @@ func (c *counter) findChanges(ctx context.Context, l *lookup.Reader, layer *keys
 		if seen[stream] || firn.IsSystem(stream) {
 			return nil
 		}
-		if plain, err := c.ranks.IsPlain(l, stream); plain || err != nil {
+		if plain, err := c.present.IsPlain(l, stream); plain || err != nil {
 			return err
 		}
 		seen[stream] = true

@@ -19,6 +19,10 @@ type Query struct {
 	State *lookup.State
 	Now   int64 // µs, from which ages are calculated
 
+	// Unless this is 0, events count that were hidden only after this position and Now; see
+	// [lookup.Bound].WithTruncated.
+	HiddenAfter firn.Position
+
 	Selection
 	ByCategory, ByType bool
 	Upcaster           Upcaster // of State; nil: the types are the stored ones
@@ -49,6 +53,7 @@ type counter struct {
 	*Query
 	id      [sha256.Size]byte
 	ranks   lookup.Ranks
+	present lookup.Ranks // for the changes, which all queries share
 	decoder record.Decoder
 	batch   []firn.Event
 	types   []uint16 // of the current part, by position: 1 + the place in the summary; 0: unknown
@@ -126,7 +131,13 @@ func newCounter(q *Query) *counter {
 	if q.Upcaster != nil {
 		id = fmt.Append(id, q.State.Definitions.RulesAt)
 	}
-	return &counter{Query: q, id: sha256.Sum256(id), ranks: lookup.Ranks{Bound: lookup.Bound{Position: q.State.Progress.Head, Time: q.Now}}}
+	present := lookup.Bound{Position: q.State.Progress.Head, Time: q.Now}
+	bound := present
+	if q.HiddenAfter > 0 {
+		bound.Position, bound.WithTruncated = q.HiddenAfter, true
+		id = fmt.Appendln(id, " after", q.HiddenAfter, q.Now, q.State.ScavengedAt())
+	}
+	return &counter{Query: q, id: sha256.Sum256(id), ranks: lookup.Ranks{Bound: bound}, present: lookup.Ranks{Bound: present}}
 }
 
 const (

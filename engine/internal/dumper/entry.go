@@ -199,6 +199,10 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("actor", string(item.Actor))
 		l.Text("id", item.ID.String())
 		l.Time("time", record.Time(item.Micros))
+		if kept := item.Kept; kept != nil {
+			l.Uint("cutoff", uint64(kept.Position))
+			l.Uint("holds", uint64(len(kept.Categories)+len(kept.Streams)))
+		}
 	}
 }
 

@@ -56,6 +56,11 @@ func (d *printer) meta(l *dump.Line, key, value []byte) error {
 		l.Uint("position", uint64(last.Position))
 		l.Time("time", record.Time(last.Time))
 		l.Uint("scavenges", uint64(len(all)))
+	case name == keys.MetaHolds:
+		at, err := keys.ParseHoldsBegan(key, value)
+		l.Uint("position", uint64(at.Position))
+		l.Time("time", record.Time(at.Micros))
+		return err
 	case name == keys.MetaBucket:
 		b, err := keys.ParseBucketRecord(key, value)
 		l.Uint("index", b.Index)

@@ -75,6 +75,7 @@ const (
 	MetaResized   = "resized"   // the bytes that records have gained where this node has rewritten erased events
 	MetaArchive   = "archive"   // which layers are archived
 	MetaBucket    = "bucket"    // what the cluster remembers about its bucket
+	MetaHolds     = "holds"     // when a store that had events reached command.VersionHolds
 	MetaChain     = "chain"     // + 0x00 + index u64: the hash chain after the last entry at or below the index
 
 	MetaLoosenings = "loosenings" // how often a retention policy was loosened; see command.MatchEpoch

@@ -18,6 +18,8 @@ type Bound struct {
 	WithHidden  bool // a scan leaves out only what is gone
 	WithDeleted bool // deletes and limits hide nothing until a scavenge
 
+	WithTruncated bool // truncations after the bound hide nothing until a scavenge
+
 	// AsThen asks what was hidden at the bound: later truncations, tombstones and scavenges do not count.
 	// It is only for a Horizon. A read with it would meet events that are removed.
 	AsThen bool

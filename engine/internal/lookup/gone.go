@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 )
 
@@ -18,30 +19,76 @@ func (l *Reader) Gone(stream string, newest *keys.Life) (uint64, error) {
 	return s.firstRevision(l.State.ScavengedAt())
 }
 
-// addGone adds what was hidden at a scavenge.
+// GoneAfter is Gone if one more scavenge came at the head.
+func (l *Reader) GoneAfter(stream string, micros int64, kept *command.Kept) (_ uint64, err error) {
+	s, head := l.searchHorizon(stream), l.State.Progress.Head
+	if s.life, s.newest, err = l.Life(stream, head); err != nil {
+		return 0, err
+	}
+	next := keys.Scavenge{Position: head, Time: micros, Shared: l.State.Progress.Totals.Shared, Kept: kept}
+	if err := s.addGone(append(slices.Clip(l.State.Scavenges), next)); err != nil {
+		return 0, err
+	}
+	return s.firstRevision(head)
+}
+
+// addGone adds what some scavenges have made gone.
 func (s *horizonSearch) addGone(all []keys.Scavenge) error {
-	if len(s.l.State.Scavenges) == 0 || !keys.Removable(s.stream) {
+	if !keys.Removable(s.stream) {
+		return nil
+	}
+	if s.newest != nil {
+		s.Revision = max(s.Revision, s.newest.Gone)
+	}
+	if len(all) == 0 {
 		return nil
 	}
 	limited, err := s.l.wasLimited(firn.Category(s.stream))
 	if err != nil || s.newest == nil && !limited {
 		return err
 	}
-	if s.newest != nil {
-		s.Revision = max(s.Revision, s.newest.Gone)
-	}
-	if !limited {
-		all = all[max(0, len(all)-1):]
-	}
-	for _, scavenge := range slices.Backward(all) {
-		if err := s.addScavenge(scavenge); err != nil {
+	// Under the same limits, what an earlier scavenge has made gone was also hidden at a later one.
+	hasAllHidden := false
+	for i, scavenge := range slices.Backward(all) {
+		if hasAllHidden && (!limited || scavenge.Shared == all[i+1].Shared) {
+			continue
+		}
+		if hasAllHidden, err = s.addScavenge(scavenge); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *horizonSearch) addScavenge(at keys.Scavenge) (err error) {
+// addScavenge reports whether the horizon then hides all that was hidden at the scavenge.
+func (s *horizonSearch) addScavenge(at keys.Scavenge) (hasAllHidden bool, err error) {
+	hidden := *s
+	if err := hidden.addHiddenAt(command.Cutoff{Position: at.Position, Micros: at.Time}); err != nil {
+		return false, err
+	}
+	isTombstoned := s.newest != nil && s.newest.Tombstoned > 0 && s.newest.Tombstoned <= at.Position
+	if at.Kept == nil || isTombstoned || hidden.Horizon == s.Horizon {
+		*s = hidden
+		return true, nil
+	}
+	gone := *s
+	if err := gone.addHiddenAt(at.Kept.CutoffOf(firn.Category(s.stream))); err != nil {
+		return false, err
+	}
+	// A limit may have been lifted since the cutoff.
+	gone.Revision, gone.Time = min(gone.Revision, hidden.Revision), min(gone.Time, hidden.Time)
+	if firstKept, held := at.Kept.Streams[s.stream]; held {
+		first, err := gone.firstRevision(at.Position)
+		if err != nil {
+			return false, err
+		}
+		gone.Revision, gone.Time = min(first, firstKept), noTime
+	}
+	s.Revision, s.Time = max(s.Revision, gone.Revision), max(s.Time, gone.Time)
+	return s.Horizon == hidden.Horizon, nil
+}
+
+func (s *horizonSearch) addHiddenAt(at command.Cutoff) (err error) {
 	s.l.Step()
 	life := s.life
 	holds := life != nil && life == s.newest && life.Position <= at.Position
@@ -57,7 +104,7 @@ func (s *horizonSearch) addScavenge(at keys.Scavenge) (err error) {
 		}
 		s.Revision = max(s.Revision, removed)
 	}
-	_, err = s.addAsOf(life, at.Position, at.Time)
+	_, err = s.addAsOf(life, at.Position, at.Micros)
 	return err
 }
 

@@ -23,7 +23,7 @@ func (l *Reader) Retention(category string, b Bound) (Retention, error) {
 }
 
 // categoryHorizon returns the horizon of a category's streams that were never changed. byCount
-// reports that a max count hides more.
+// reports that more is hidden, by a max count or by a scavenge that has kept some streams.
 func (l *Reader) categoryHorizon(category string, b Bound) (h Horizon, byCount bool, err error) {
 	h = nothingHidden
 	if !b.WithHidden && !b.WithDeleted {
@@ -36,12 +36,29 @@ func (l *Reader) categoryHorizon(category string, b Bound) (h Horizon, byCount b
 	if !keys.Removable(category + "-") {
 		return h, byCount, nil
 	}
-	for _, s := range l.State.Scavenges {
+	scavenges := l.State.Scavenges
+	if b.AsThen {
+		scavenges = l.State.ScavengesThrough(b.Position)
+	}
+	for _, s := range scavenges {
 		limits, err := l.categoryLimits(category, s.Position)
 		if err != nil {
 			return h, false, err
 		}
-		h.Time, byCount = max(h.Time, expiredAt(s.Time, limits.MaxAge)), byCount || limits.MaxCount > 0
+		expired := expiredAt(s.Time, limits.MaxAge)
+		if byCount = byCount || limits.MaxCount > 0; s.Kept == nil || expired <= h.Time {
+			h.Time = max(h.Time, expired)
+			continue
+		}
+		cutoff := s.Kept.CutoffOf(category)
+		if limits, err = l.categoryLimits(category, cutoff.Position); err != nil {
+			return h, false, err
+		}
+		if len(s.Kept.Streams) > 0 { // some of them may be in the category
+			byCount = true
+		} else {
+			h.Time = max(h.Time, min(expired, expiredAt(cutoff.Micros, limits.MaxAge)))
+		}
 	}
 	return h, byCount, nil
 }

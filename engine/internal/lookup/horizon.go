@@ -80,8 +80,12 @@ func (s *horizonSearch) find(b Bound) (err error) {
 	if b.AsThen {
 		s.newest, scavenges = s.life, s.l.State.ScavengesThrough(b.Position)
 	}
-	if s.newest != nil && !b.WithHidden {
-		s.Revision = removedBelow(s.newest)
+	deciding := s.newest
+	if b.WithTruncated && s.newest != nil && s.newest.Tombstoned == 0 {
+		deciding = s.life
+	}
+	if deciding != nil && !b.WithHidden {
+		s.Revision = removedBelow(deciding)
 	}
 	if !b.WithHidden && !b.WithDeleted {
 		if s.MaxAge, err = s.addAsOf(s.life, b.Position, b.Time); err != nil {

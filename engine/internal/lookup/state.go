@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -27,6 +28,7 @@ type State struct {
 	Definitions *Definitions
 	Groups      groups.List
 	Scavenges   []keys.Scavenge
+	HoldsBegan  command.Cutoff // zero: with the store, or not yet
 	Archive     archive.State
 	Bucket      keys.BucketRecord
 	Loosenings  uint64 // see [command.MatchEpoch]

@@ -54,6 +54,9 @@ func (l *Reader) FirstVisible(stream string, b Bound) (uint64, error) {
 	if b.WithHidden || b.WithDeleted {
 		return s.firstRevision(l.State.ScavengedAt())
 	}
+	if b.WithTruncated { // it also decides about the events after the bound
+		return s.firstRevision(l.State.Progress.Head)
+	}
 	first, err := s.firstRevision(b.Position)
 	if err != nil {
 		return 0, err

@@ -105,6 +105,9 @@ func (c *cutter) log() error {
 	if err := c.scavenges(); err != nil { // first, because the age limits of later scavenges read later events
 		return err
 	}
+	if err := c.holds(); err != nil {
+		return err
+	}
 	if err := c.events(); err != nil {
 		return err
 	}

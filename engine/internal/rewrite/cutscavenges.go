@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -57,15 +58,14 @@ func (c *cutter) scavengesAsOf(l *lookup.Reader) (all []keys.Scavenge, err error
 		if err != nil {
 			return nil, err
 		}
-		ages, err := agesOf(&event)
+		scavenge, err := scavengeOf(&event)
 		if err != nil {
 			return nil, err
 		}
-		shared, err := l.NextAt(firn.CategoriesStream, p)
-		if err != nil {
+		if scavenge.Shared, err = l.NextAt(firn.CategoriesStream, p); err != nil {
 			return nil, err
 		}
-		all = keys.WithScavenge(all, keys.Scavenge{Position: p, Time: ages, Shared: shared})
+		all = keys.WithScavenge(all, scavenge)
 	}
 	return all, nil
 }
@@ -90,15 +90,23 @@ func (c *cutter) removedSince(stream string, r *keys.Removed) error {
 		c.to, stream, r.Events[0].Position)
 }
 
-// agesOf returns the time by which the scavenge that an event records has evaluated ages.
-func agesOf(event *lookup.Event) (int64, error) {
+// scavengeOf returns the scavenge that an event records, but for Shared.
+func scavengeOf(event *lookup.Event) (keys.Scavenge, error) {
+	s := keys.Scavenge{Position: event.Node.Position}
 	draft, err := record.ParseDraft(event.Client)
-	if err != nil {
-		return 0, keys.DamagedRecord(&event.Node, event.Stream, err)
+	if err == nil {
+		s.Time, s.Kept, err = keys.ParseScavengedData(event.Node.Time, draft.Data)
 	}
-	ages, err := keys.ParseScavengedData(event.Node.Time, draft.Data)
 	if err != nil {
-		return 0, keys.DamagedRecord(&event.Node, event.Stream, err)
+		return s, keys.DamagedRecord(&event.Node, event.Stream, err)
 	}
-	return ages, nil
+	return s, nil
+}
+
+// holds lets them begin no later than the cut, whose positions are used again.
+func (c *cutter) holds() error {
+	if c.before.HoldsBegan.Position <= c.to {
+		return nil
+	}
+	return c.set(keys.Meta(keys.MetaHolds), keys.AppendHoldsBegan(nil, command.Cutoff{Position: c.to, Micros: c.progress.Time}))
 }

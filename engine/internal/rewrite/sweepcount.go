@@ -3,6 +3,7 @@ package rewrite
 import (
 	"context"
 
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -10,8 +11,8 @@ import (
 )
 
 // Sweepable counts what each node could remove after a scavenge now.
-func (rw *Rewriter) Sweepable(ctx context.Context, now int64, pace Pace) (Swept, error) {
-	w, layers := rw.drySweep(now, pace)
+func (rw *Rewriter) Sweepable(ctx context.Context, now int64, kept *command.Kept, pace Pace) (Swept, error) {
+	w, layers := rw.drySweep(now, kept, pace)
 	for i := range layers {
 		before := w.done.Bytes
 		if err := rw.WithReader(ctx, rw.State(), func(l *lookup.Reader) error { return w.count(ctx, l, &layers[i]) }); err != nil {
@@ -29,10 +30,10 @@ func (rw *Rewriter) Sweepable(ctx context.Context, now int64, pace Pace) (Swept,
 const countLayersMax = 64
 
 // EstimateSweepable is like Sweepable, but in a large store it reads only a few events of each layer.
-func (rw *Rewriter) EstimateSweepable(ctx context.Context, now int64, pace Pace) (Swept, error) {
-	w, layers := rw.drySweep(now, pace)
+func (rw *Rewriter) EstimateSweepable(ctx context.Context, now int64, kept *command.Kept, pace Pace) (Swept, error) {
+	w, layers := rw.drySweep(now, kept, pace)
 	if len(layers) <= countLayersMax {
-		return rw.Sweepable(ctx, now, pace)
+		return rw.Sweepable(ctx, now, kept, pace)
 	}
 	gains, err := w.gains(ctx, layers)
 	for _, g := range gains {
@@ -43,17 +44,14 @@ func (rw *Rewriter) EstimateSweepable(ctx context.Context, now int64, pace Pace)
 	return w.done, pebbledb.WrapDamage(err)
 }
 
-// drySweep returns a sweep that counts what is hidden now, and its layers.
-func (rw *Rewriter) drySweep(now int64, pace Pace) (*sweep, []keys.Layer) {
+// drySweep returns a sweep that counts what a scavenge would make gone now, and its layers.
+func (rw *Rewriter) drySweep(now int64, kept *command.Kept, pace Pace) (*sweep, []keys.Layer) {
 	state := rw.State()
 	layers := state.Sealed
 	if p := &state.Progress; p.First <= p.Head { // a scavenge will seal the open layer
 		layers = append(layers[:len(layers):len(layers)], keys.Layer{Number: p.Layer, First: p.First, Last: p.Head})
 	}
-	hidden := func(l *lookup.Reader, name string) (uint64, error) {
-		st, err := l.Status(name, lookup.Bound{Position: l.State.Progress.Head, Time: now})
-		return st.First, err
-	}
+	hidden := func(l *lookup.Reader, name string) (uint64, error) { return l.GoneAfter(name, now, kept) }
 	return &sweep{rw: rw, pace: pace, gone: hidden, done: Swept{Of: uint64(len(layers))}}, layers
 }
 

@@ -27,6 +27,8 @@ func (v *verifier) meta() error {
 			v.state.Identity, err = keys.ParseIdentity(value)
 		case name == keys.MetaScavenged:
 			v.state.Scavenges, err = keys.ParseScavenges(key, value)
+		case name == keys.MetaHolds:
+			_, err = keys.ParseHoldsBegan(key, value)
 		case name == keys.MetaArchive:
 			_, err = keys.ParseArchive(key, value)
 		case name == keys.MetaBucket:
