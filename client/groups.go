@@ -48,7 +48,7 @@ func checkGroup(g *firn.Group) error {
 	for _, span := range []struct {
 		name string
 		is   time.Duration
-	}{{"lease", g.Lease}, {"minimum retry delay", g.RetryMin}, {"maximum retry delay", g.RetryMax}} {
+	}{{"lease", g.Lease}, {"minimum retry delay", g.RetryMin}, {"maximum retry delay", g.RetryMax}, {"rate period", g.Rate.Per}, {"hold", g.Hold}} {
 		if span.is < 0 { // the protocol has no negative durations
 			return firn.Errorf(firn.ErrInvalid, "the group's %s is %v; it must be positive, or 0 for the default", span.name, span.is)
 		}

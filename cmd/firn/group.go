@@ -13,10 +13,12 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newConsumerGroupCommand(c *console) *cobra.Command {
@@ -45,7 +47,8 @@ func newGroupCreateCommand(c *console) *cobra.Command {
 		Use:   "create NAME [--all | --category C | --stream S | --tag T]",
 		Short: "Create a consumer group",
 		Example: `  firn group create billing --category order --types OrderPlaced,OrderPaid
-  firn group create mirror --all --from end --unordered --lease 2m`,
+  firn group create mirror --all --from end --unordered --lease 2m
+  firn group create charges --category invoice --rate 5/s --concurrency 3`,
 		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			g, err := o.Group(c.nowFor(cmd.Flag("from").Value.String()), words[0])
@@ -238,6 +241,18 @@ func groupFields(g *firn.Group) []output.Field {
 	}
 }
 
+// paceAndHoldFields are further settings. The field hidden is a count, so that setting is on_hidden.
+func paceAndHoldFields(g *firn.Group) []output.Field {
+	onHidden := "deliver"
+	if g.SkipHidden {
+		onHidden = "skip"
+	}
+	return []output.Field{
+		output.Text("rate", times.FormatRate(g.Rate)), output.Number("concurrency", g.Concurrency),
+		output.Text("on_hidden", onHidden), output.Text("hold", times.FormatSpan(group.HoldOf(g))),
+	}
+}
+
 func list(name string, all []string) output.Field {
 	return output.Value(name, strings.Join(all, ","), tagjson.List(all)).SeparatedBy(",")
 }
@@ -260,10 +275,10 @@ func (s *session) groupInfoFields(i *firn.GroupInfo) []output.Field {
 		waiting = append(waiting, output.Bool("waiting_estimated", true))
 	}
 	if s.print.Format == "table" {
-		return slices.Concat(lag, waiting, rest)
+		return slices.Concat(lag, waiting, rest, paceAndHoldFields(&i.Group))
 	}
 	// Programs may rely on the order of the older fields, and on the shorter names of the rates.
-	return s.print.WithOthers(slices.Concat(lag, rest, waiting), i, "delivered_per_second", "settled_per_second")
+	return s.print.WithOthers(slices.Concat(lag, rest, waiting, paceAndHoldFields(&i.Group)), i, "delivered_per_second", "settled_per_second")
 }
 
 // decimal prints a number to the third digit behind the point.

@@ -39,6 +39,7 @@ func runGroupList(s *session, withProgress bool) error {
 	calls.SetLimit(callsMax)
 	for i := range all {
 		rows[i] = append(groupFields(&all[i]), output.Bool("paused", all[i].Paused), list("bypass_types", all[i].BypassTypes))
+		rows[i] = append(rows[i], paceAndHoldFields(&all[i])...)
 		if withProgress || s.print.Extended() {
 			calls.Go(func() (err error) {
 				rows[i], err = s.withGroupProgress(rows[i], all[i].Name)

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
@@ -34,6 +35,9 @@ func runGroupShow(s *session, name string) error {
 	info, err := s.db.GroupInfo(s.ctx, name)
 	if err != nil {
 		return err
+	}
+	if g := &info.Group; group.IsPaced(g) && !g.Paused && info.Consumers > 0 && info.Lag > info.InFlight+info.Retrying {
+		_, _ = fmt.Fprintf(s.err, "firn: note: events wait for their turn, because the group delivers %s\n", group.DescribePace(g))
 	}
 	fields := s.groupInfoFields(&info)
 	if s.print.Extended() {

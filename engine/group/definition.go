@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ const (
 	retryMaxDefault    = 5 * time.Minute
 	holdDefault        = 7 * 24 * time.Hour // not stored, so that 0.6 encodes the same definition
 
+	holdMax     = 365 * 24 * time.Hour
 	inFlightMax = 4096
 	delayMax    = 24 * time.Hour
 	leaseMin    = 10 * time.Millisecond
@@ -34,7 +36,18 @@ func WithDefaults(g firn.Group) firn.Group {
 	if g.RetryMax == 0 {
 		g.RetryMax = max(retryMaxDefault, g.RetryMin)
 	}
+	if g.Hold == holdDefault && !g.SkipHidden {
+		g.Hold = 0
+	}
 	return g
+}
+
+// HoldOf returns how long scavenges leave hidden events for a group.
+func HoldOf(g *firn.Group) time.Duration {
+	if g.SkipHidden {
+		return 0
+	}
+	return cmp.Or(g.Hold, holdDefault)
 }
 
 func orDefault[T comparable](field *T, otherwise T) {
@@ -70,6 +83,12 @@ func Check(g *firn.Group) error {
 		return bad("%d deliveries in flight per consumer is too many; the limit is %d", g.InFlight, inFlightMax)
 	case g.RetryMin < 0 || g.RetryMin > g.RetryMax || g.RetryMax > delayMax:
 		return bad("retry delays from %v to %v are not valid; the minimum must be between 0 and the maximum, and the maximum at most %v", g.RetryMin, g.RetryMax, delayMax)
+	case g.Rate != firn.Rate{} && (g.Rate.Events == 0 || g.Rate.Per < time.Millisecond || g.Rate.Per > delayMax):
+		return bad("a rate of %d events in %v is out of range; use at least 1 event, in a period of 1ms to 1d", g.Rate.Events, g.Rate.Per)
+	case g.Hold < 0 || g.Hold > holdMax:
+		return bad("a hold of %v is out of range; use a positive duration of at most 365d", g.Hold)
+	case g.Hold > 0 && g.SkipHidden:
+		return bad("it skips hidden events, so it cannot hold them; leave out hold, or set hidden to deliver")
 	}
 	for _, typ := range g.BypassTypes {
 		if !maySelectType(&q, typ) {

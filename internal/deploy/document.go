@@ -185,17 +185,3 @@ func (d *Document) spanOf(key string) time.Duration {
 	}
 	return span.Truncate(time.Microsecond)
 }
-
-// formatSpan writes a length of time as people do.
-func formatSpan(span time.Duration) string {
-	const day = 24 * time.Hour
-	switch {
-	case span%day == 0:
-		return fmt.Sprintf("%dd", span/day)
-	case span%time.Hour == 0:
-		return fmt.Sprintf("%dh", span/time.Hour)
-	case span%time.Minute == 0:
-		return fmt.Sprintf("%dm", span/time.Minute)
-	}
-	return span.String()
-}

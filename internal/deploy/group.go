@@ -22,7 +22,8 @@ var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
 // parseGroup reads the keys that a group has over HTTP.
 func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, error)) {
 	d.Allow("a group", "group", "stream", "category", "all", "types", "type_prefixes", "stream_prefixes", "query", "from",
-		"ordered", "on_park", "max_attempts", "lease", "in_flight_max", "retry_min", "retry_max", "erasures", "bypass_types")
+		"ordered", "on_park", "max_attempts", "lease", "in_flight_max", "retry_min", "retry_max", "erasures", "bypass_types",
+		"rate", "concurrency", "hidden", "hold")
 	g := firn.Group{
 		Name: i.Name, Stream: d.textOf("stream"), Category: d.textOf("category"), All: d.isTrue("all"),
 		Types: d.listOf("types"), TypePrefixes: d.listOf("type_prefixes"), StreamPrefixes: d.listOf("stream_prefixes"),
@@ -30,6 +31,7 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 		MaxAttempts: uint32(d.countOf("max_attempts", 32)), InFlight: uint32(d.countOf("in_flight_max", 32)),
 		Lease: d.spanOf("lease"), RetryMin: d.spanOf("retry_min"), RetryMax: d.spanOf("retry_max"),
 		Match: parseQuery(d), BypassTypes: d.listOf("bypass_types"),
+		Concurrency: uint32(d.countOf("concurrency", 32)), SkipHidden: d.textOf("hidden") == "skip", Hold: d.spanOf("hold"),
 	}
 	for _, key := range []string{"types", "type_prefixes", "stream_prefixes"} {
 		if n := d.Get(key); n != nil && n.Tag == "!!seq" && len(n.Content) == 0 {
@@ -41,6 +43,14 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 		d.Fault(n, "on_park must be stop or continue, not %s", strictyaml.Words(n))
 	} else if n != nil {
 		g.OnPark = firn.OnPark(slices.Index(onPark, n.Value))
+	}
+	if n := d.Get("hidden"); n != nil && n.Value != "deliver" && !g.SkipHidden {
+		d.Fault(n, "hidden must be deliver or skip, not %s", strictyaml.Words(n))
+	}
+	if n := d.Get("rate"); n != nil {
+		if g.Rate, err = times.ParseRate(n.Value); err != nil {
+			d.Fault(n, "%v", err)
+		}
 	}
 	if g.From, err = times.ParsePoint("from", d.textOf("from"), g.Stream != "", time.Now()); err != nil {
 		d.Fault(d.Get("from"), "%v", err)
@@ -92,12 +102,23 @@ func groupText(g *firn.Group) []byte {
 	w.value("ordered", !g.Unordered)
 	w.text("on_park", onPark[g.OnPark])
 	w.value("max_attempts", g.MaxAttempts)
-	w.value("lease", formatSpan(g.Lease))
+	w.value("lease", times.FormatSpan(g.Lease))
 	w.value("in_flight_max", g.InFlight)
-	w.value("retry_min", formatSpan(g.RetryMin))
-	w.value("retry_max", formatSpan(g.RetryMax))
+	w.value("retry_min", times.FormatSpan(g.RetryMin))
+	w.value("retry_max", times.FormatSpan(g.RetryMax))
 	w.value("erasures", g.Erasures)
 	w.list("bypass_types", g.BypassTypes)
+	if g.Rate.Events > 0 {
+		w.value("rate", times.FormatRate(g.Rate))
+	}
+	if g.Concurrency > 0 {
+		w.value("concurrency", g.Concurrency)
+	}
+	if g.SkipHidden {
+		w.value("hidden", "skip")
+	} else if g.Hold > 0 {
+		w.value("hold", times.FormatSpan(g.Hold))
+	}
 	return w.Bytes()
 }
 

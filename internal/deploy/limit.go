@@ -174,10 +174,10 @@ func applyLimit(ctx context.Context, store Target, c *Change) error {
 	return err
 }
 
-// formatAge is like formatSpan, in a form that [times.CheckRetention] accepts.
+// formatAge is like [times.FormatSpan], in a form that [times.CheckRetention] accepts.
 func formatAge(age time.Duration) string {
 	if age%time.Hour != 0 {
 		return age.String()
 	}
-	return formatSpan(age)
+	return times.FormatSpan(age)
 }

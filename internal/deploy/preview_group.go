@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -149,11 +150,18 @@ func groupFlags(g *firn.Group) [][]string {
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}
 	}
+	hidden := []string{"--hidden", "deliver", "--hold", "7d"}
+	if g.SkipHidden {
+		hidden = []string{"--hidden", "skip"}
+	} else if g.Hold > 0 {
+		hidden[3] = times.FormatSpan(g.Hold)
+	}
 	return [][]string{
 		typeFlags("--types", g.Types), query, flagForEach("--type-prefix", g.TypePrefixes), flagForEach("--stream-prefix", g.StreamPrefixes),
 		{fmt.Sprint("--unordered=", g.Unordered)}, {fmt.Sprint("--erasures=", g.Erasures)}, {"--on-park", onPark[g.OnPark]},
-		{"--max-attempts", fmt.Sprint(g.MaxAttempts)}, {"--lease", formatSpan(g.Lease)}, {"--in-flight", fmt.Sprint(g.InFlight)},
-		{"--retry", formatSpan(g.RetryMin) + ".." + formatSpan(g.RetryMax)}, bypass,
+		{"--max-attempts", fmt.Sprint(g.MaxAttempts)}, {"--lease", times.FormatSpan(g.Lease)}, {"--in-flight", fmt.Sprint(g.InFlight)},
+		{"--retry", times.FormatSpan(g.RetryMin) + ".." + times.FormatSpan(g.RetryMax)}, bypass,
+		{"--rate", times.FormatRate(g.Rate)}, {"--concurrency", fmt.Sprint(g.Concurrency)}, hidden,
 	}
 }
 

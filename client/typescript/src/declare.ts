@@ -57,6 +57,14 @@ export interface Group<N extends string = string> {
   erasures?: boolean;
   /** Are delivered even while their stream waits for a parked event. `[]` clears them. */
   bypassTypes?: readonly N[];
+  /** The most deliveries to all workers together, such as `"5/s"`. `"none"` removes the limit. */
+  rate?: `${number}/${string}` | "none";
+  /** The most unsettled deliveries of all workers together. 0 removes the limit. */
+  concurrency?: number;
+  /** What happens to events that are deleted, truncated or expired before they are handled. */
+  hidden?: "deliver" | "skip";
+  /** How long scavenges leave those events for the group. */
+  hold?: Duration;
 }
 
 type Kind = "view" | "fold" | "upcaster" | "schema";
@@ -170,7 +178,8 @@ export async function declareGroup(
       if (value === undefined) return true;
       if (durations.includes(key)) return millis(value) === millis(stored[key]);
       if (Array.isArray(value)) return canonical(value) === canonical(stored[key]);
-      return value === (stored[key] ?? false);
+      if (key === "rate") return rateOf(value) === rateOf(stored[key] ?? "none");
+      return (value || false) === (stored[key] ?? false);
     });
   const { definitions, managed } = await historyOf(transport, path, options);
   if (managed) {
@@ -198,7 +207,13 @@ export async function declareGroup(
   await transport.send({ method: "PATCH", path, body: settings, ids: [] }, options);
 }
 
-const durations = ["lease", "retry_min", "retry_max"];
+const durations = ["lease", "retry_min", "retry_max", "hold"];
+
+/** A node normalises the period: 5/1s is 5/s. */
+function rateOf(text: unknown): string {
+  const [events, period = ""] = String(text).split("/");
+  return `${events}/${millis(period.replace(/^\D/, "1$&"))}`;
+}
 
 /** Returns text that is equal for values that differ only in order and in empty members. */
 function canonical(value: unknown): string {

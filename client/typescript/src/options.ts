@@ -111,6 +111,7 @@ export const optionsOf = {
     ...{ ...filters, stream: text, category: text, streamPrefixes: texts, from: point },
     ...{ ordered: flag, onPark: text, maxAttempts: number, inFlightMax: number, erasures: flag },
     ...{ lease: any, retryMin: any, retryMax: any, bypassTypes: texts },
+    ...{ rate: text, concurrency: number, hidden: text, hold: any },
   } satisfies Known<Group>,
   declareView: { ...declaring, wait: flag },
   declareFold: declaring,

@@ -73,6 +73,10 @@ lease: 2m
 in_flight_max: 8
 retry_min: 1s
 retry_max: 1h30m
+rate: 30/10s
+concurrency: 4
+hidden: deliver
+hold: 30d
 erasures: true
 ---
 {group: one, stream: order-1}

@@ -45,6 +45,13 @@ type DeliverySettings struct {
 	// Also deliver the `$erased` events of the streams that the group follows. The default is false
 	Erasures    *bool     `json:"erasures,omitzero"`
 	BypassTypes *[]string `json:"bypass_types,omitzero"` // Types that are delivered even while their stream waits for a parked event
+	// The most deliveries to all consumers together in any period, such as `5/s` or `30/10s`. The default is `none`
+	Rate string `json:"rate,omitzero"`
+	// The most unsettled deliveries of all consumers together. The default is 0, which is no limit
+	Concurrency *uint32 `json:"concurrency,omitzero"`
+	// `deliver` (the default) or `skip` the events that are deleted, truncated or expired before they are handled
+	Hidden string        `json:"hidden,omitzero"`
+	Hold   time.Duration `json:"hold,omitzero"` // How long scavenges leave those events for the group. The default is `7d`
 }
 
 // GroupList answers GET /v1/groups.

@@ -47,7 +47,9 @@ func (g groupView) Bypassing() []string {
 
 // LagNote explains the lag, which leaves out parked and waiting events.
 func (g groupView) LagNote() string {
-	switch {
+	switch isPaced := g.Group.Rate != "" || g.Group.Concurrency != nil; {
+	case g.Lag > g.InFlight+g.Retrying && isPaced:
+		return "Paced; oldest from " + span(g.LagTime) + " ago"
 	case g.Lag > 0:
 		return "Oldest from " + span(g.LagTime) + " ago"
 	case g.Parked+g.WaitingEvents+g.Waiting > 0:
@@ -86,12 +88,20 @@ func (g groupView) Lease() string {
 	return "A consumer has " + exactSpan(g.Group.Lease) + " for each attempt."
 }
 
+// Holds says what happens to events that are hidden before they are handled.
+func (g groupView) Holds() string {
+	if g.Group.Hidden == "skip" {
+		return "Skipped"
+	}
+	return "Delivered, and held for up to " + exactSpan(g.Group.Hold)
+}
+
 // exactSpan writes a length of time in the largest unit that needs no rounding.
 func exactSpan(d time.Duration) string {
 	for _, unit := range []struct {
 		length time.Duration
 		name   string
-	}{{time.Hour, "hour"}, {time.Minute, "minute"}, {time.Second, "second"}, {time.Millisecond, "millisecond"}} {
+	}{{24 * time.Hour, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}, {time.Second, "second"}, {time.Millisecond, "millisecond"}} {
 		if d >= unit.length && d%unit.length == 0 {
 			return count(int64(d/unit.length), unit.name)
 		}

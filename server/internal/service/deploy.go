@@ -50,6 +50,11 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	if err != nil {
 		return 0, err
 	}
+	for i := range d.Groups {
+		if err := s.admitPace(ctx, r, &d.Groups[i]); err != nil {
+			return 0, err
+		}
+	}
 	item, err := s.definer.deploymentItem(ctx, r, d)
 	if err != nil {
 		return 0, err
@@ -171,7 +176,7 @@ func (df definer) deployedGroup(ctx context.Context, r *Replica, g firn.Group, g
 	}
 	now, after, err := group.Decode(before.Name, before.Body)
 	if err == nil {
-		item.Body, err = changedGroup(&now, g, after)
+		item.Body, err = changedGroup(ctx, &now, g, after)
 	}
 	return item, err
 }

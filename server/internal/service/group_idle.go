@@ -148,6 +148,8 @@ func (g Guard) describeBusy(ctx context.Context, name string) (string, error) {
 		text += " and is paused"
 	case info.Consumers == 0 && info.Lag > 0:
 		text += " and no consumer"
+	case group.IsPaced(&info.Group):
+		text += " and delivers " + group.DescribePace(&info.Group)
 	}
 	unsettled, err := g.Unsettled(ctx, name)
 	if err != nil || len(unsettled.Events) == 0 {

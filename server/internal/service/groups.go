@@ -27,6 +27,9 @@ func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g f
 	if err != nil {
 		return 0, err
 	}
+	if err := s.admitPace(ctx, r, &g); err != nil {
+		return 0, err
+	}
 	head, _ := r.Engine.Head()
 	after, err := s.definer.beginning(ctx, r, &g, head)
 	if err != nil {
@@ -48,6 +51,28 @@ func checkGroup(g *firn.Group) error {
 		return err
 	}
 	return group.Check(g)
+}
+
+// admitPace refuses limits that a leader of the previous release would ignore.
+func (s *Service) admitPace(ctx context.Context, r *Replica, g *firn.Group) error {
+	if !group.IsPaced(g) {
+		return nil
+	}
+	if version := r.Engine.ClusterVersion(); version < command.VersionGroupPace {
+		return firn.Errorf(firn.ErrUnsupported, "the group %.128q has a rate or a concurrency, which needs cluster version %d, but this cluster has %d; finish the upgrade: update all nodes, and restart them without --hold-version",
+			g.Name, command.VersionGroupPace, version)
+	}
+	// This waits until the term has begun. A group that is created earlier would count as another leader's.
+	_, _ = s.coordinator(ctx, g.Name)
+	return nil
+}
+
+type olderCallerKey struct{}
+
+// WithProtocol1 marks the calls of a client that cannot send a group's rate, concurrency, hidden and
+// hold. Its changes keep them.
+func WithProtocol1(ctx context.Context) context.Context {
+	return context.WithValue(ctx, olderCallerKey{}, true)
 }
 
 // beginning returns the position after which a group starts.
@@ -127,7 +152,7 @@ func (s *Service) changeGroup(ctx context.Context, actor string, id firn.ID, nam
 		if !found {
 			return 0, noGroup(name)
 		}
-		body, err := groupAfter(&d, change)
+		body, err := s.groupAfter(ctx, r, &d, change)
 		if err != nil {
 			return 0, err
 		}
@@ -154,7 +179,7 @@ func (s *Service) checkpointGroups(ctx context.Context, names ...string) {
 }
 
 // groupAfter checks a change of a group, and returns the body of its next version.
-func groupAfter(d *engine.Definition, change func(firn.Group) (firn.Group, error)) ([]byte, error) {
+func (s *Service) groupAfter(ctx context.Context, r *Replica, d *engine.Definition, change func(firn.Group) (firn.Group, error)) ([]byte, error) {
 	now, after, err := group.Decode(d.Name, d.Body)
 	if err != nil {
 		return nil, err
@@ -167,19 +192,25 @@ func groupAfter(d *engine.Definition, change func(firn.Group) (firn.Group, error
 	if err := checkGroup(&next); err != nil {
 		return nil, err
 	}
+	if err := s.admitPace(ctx, r, &next); err != nil {
+		return nil, err
+	}
 	if !next.From.IsZero() && next.From != now.From {
 		return nil, firn.Errorf(firn.ErrInvalid, "the group %s has a different starting point, which cannot be changed; rewind it, or create another group", now.Name)
 	}
-	return changedGroup(&now, next, after)
+	return changedGroup(ctx, &now, next, after)
 }
 
 // changedGroup returns the body of a group's next version. It keeps what callers cannot give.
-func changedGroup(now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
+func changedGroup(ctx context.Context, now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
 	if now.Extra != "" && !group.SameTarget(now, &next) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a KurrentDB persistent subscription, whose filter cannot change; create another group", now.Name)
 	}
 	if next.Extra == "" && next.Unordered {
 		next.Strategy = cmp.Or(next.Strategy, now.Strategy)
+	}
+	if ctx.Value(olderCallerKey{}) != nil {
+		next.Rate, next.Concurrency, next.SkipHidden, next.Hold = now.Rate, now.Concurrency, now.SkipHidden, now.Hold
 	}
 	next.Paused, next.Extra = now.Paused, cmp.Or(next.Extra, now.Extra)
 	return group.Encode(&next, after), nil

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/internal/socket"
 	registry "github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/security"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -41,6 +42,9 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	}
 	presented := security.FromConnection(c.nc.LocalAddr(), c.nc.RemoteAddr(), state, hello.Token)
 	c.ctx = c.server.backend.WithCaller(c.ctx, presented)
+	if c.version == 1 {
+		c.ctx = service.WithProtocol1(c.ctx)
+	}
 	if err := c.server.backend.Authenticate(c.ctx); err != nil {
 		return c.explainRefusal(err, hello.Cluster)
 	}

@@ -118,6 +118,15 @@ def _comparable(selection: Json) -> Json:
     return selection | {"query": [item | {"types": set(item.get("types", ()))} for item in items]}
 
 
+def _parse_rate(text: str) -> tuple[str, timedelta | str]:
+    """A node normalises the period: 5/1s is 5/s. It also refuses one that cannot be read here."""
+    events, _, period = text.partition("/")
+    try:
+        return events, parse_duration(period if period[:1].isdigit() else f"1{period}")
+    except KeyError, ValueError:
+        return events, period
+
+
 def declare_group(
     session: Session,
     name: str,
@@ -134,17 +143,23 @@ def declare_group(
     retry_max: timedelta | None = None,
     erasures: bool | None = None,
     bypass_types: Types | None = None,
+    rate: str | None = None,
+    concurrency: int | None = None,
+    hidden: Literal["deliver", "skip"] | None = None,
+    hold: timedelta | None = None,
 ) -> Operation[None]:
     """Creates a consumer group, or updates the settings that are given. `start` counts only at creation.
 
     It never changes what a group follows: if that differs, the error is AlreadyExistsError.
     `bypass_types` are delivered even while their stream waits for a parked event; [] clears them.
+    `rate`, such as "5/s", and `concurrency` limit all workers together; "none" and 0 remove the limits.
     """
     path = f"groups/{segment(name)}"
     follows = present(stream=stream, category=category, query=query and {"items": query.items})
     plain = present(ordered=ordered, on_park=on_park, max_attempts=max_attempts, erasures=erasures)
-    durations = present(lease=lease, retry_min=retry_min, retry_max=retry_max)
-    settings: Json = plain | {key: format_duration(value) for key, value in durations.items()}
+    plain |= present(concurrency=concurrency, hidden=hidden)
+    durations = present(lease=lease, retry_min=retry_min, retry_max=retry_max, hold=hold)
+    settings: Json = plain | present(rate=rate) | {key: format_duration(d) for key, d in durations.items()}
     if bypass_types is not None:
         settings["bypass_types"] = type_names(bypass_types)
 
@@ -155,7 +170,8 @@ def declare_group(
         return (
             _comparable(followed(group)) == _comparable(follows)
             and all(group.get(key, False) == value for key, value in plain.items())
-            and all(parse_duration(group[key]) == value for key, value in durations.items())
+            and all(parse_duration(group.get(key, "")) == value for key, value in durations.items())
+            and (rate is None or _parse_rate(rate) == _parse_rate(group.get("rate", "none")))
             and (bypass_types is None or set(group.get("bypass_types", ())) == set(settings["bypass_types"]))
         )
 

@@ -26,6 +26,10 @@ type Group struct {
 	lease       string
 	inFlight    uint32
 	retry       string
+	rate        string
+	concurrency uint32
+	hidden      string
+	hold        string
 }
 
 // AddTarget adds what cannot be changed later.
@@ -47,6 +51,10 @@ func (o *Group) AddSettings(f *pflag.FlagSet) {
 	f.StringVar(&o.lease, "lease", "30s", "time that a consumer has to handle an event before it is redelivered to another consumer")
 	f.Uint32Var(&o.inFlight, "in-flight", 256, "maximum number of unacknowledged events per consumer")
 	f.StringVar(&o.retry, "retry", "1s..5m", "retry backoff as MIN..MAX; the delay starts at MIN and doubles with each attempt, up to MAX")
+	f.StringVar(&o.rate, "rate", times.NoRate, "maximum rate of deliveries to all consumers together, such as 5/s, 100/m or 30/10s")
+	f.Uint32Var(&o.concurrency, "concurrency", 0, "maximum number of unacknowledged events of all consumers together; 0 is no limit")
+	f.StringVar(&o.hidden, "hidden", "deliver", "what happens to events that are deleted, truncated or expired before they are handled: deliver or skip")
+	f.StringVar(&o.hold, "hold", "", "how long scavenges leave such events for the group (default: 7d)")
 }
 
 // Group makes a group of the flags.
@@ -93,6 +101,17 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	g.MaxAttempts, g.InFlight = o.maxAttempts, o.inFlight
 	if g.Lease, err = parseSpan("--lease", o.lease); err != nil {
 		return err
+	}
+	if g.Rate, err = times.ParseRate(o.rate); err != nil {
+		return firn.Errorf(firn.ErrInvalid, "--rate: %v", err)
+	}
+	if g.Concurrency, g.SkipHidden = o.concurrency, o.hidden == "skip"; !g.SkipHidden && o.hidden != "deliver" {
+		return firn.Errorf(firn.ErrInvalid, "--hidden %q is not valid; use deliver or skip", o.hidden)
+	}
+	if o.hold != "" {
+		if g.Hold, err = parseSpan("--hold", o.hold); err != nil {
+			return err
+		}
 	}
 	least, most, both := strings.Cut(o.retry, "..")
 	if !both {
@@ -141,10 +160,16 @@ func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) (newFilter bool) 
 		"lease":         func() { g.Lease = given.Lease },
 		"in-flight":     func() { g.InFlight = given.InFlight },
 		"retry":         func() { g.RetryMin, g.RetryMax = given.RetryMin, given.RetryMax },
+		"rate":          func() { g.Rate = given.Rate },
+		"concurrency":   func() { g.Concurrency = given.Concurrency },
+		"hidden":        func() { g.SkipHidden = given.SkipHidden },
 	} {
 		if f.Changed(flag) {
 			change()
 		}
+	}
+	if f.Changed("hold") || given.SkipHidden {
+		g.Hold = given.Hold
 	}
 	if o.noBypass {
 		g.BypassTypes = []string{}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/service"
@@ -23,16 +24,26 @@ func groupOf(g *firn.Group) jsonapi.Group {
 	if len(g.BypassTypes) > 0 {
 		bypassTypes = &g.BypassTypes
 	}
-	return jsonapi.Group{
+	shown := jsonapi.Group{
 		Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
 		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, From: g.From.String(),
 		Query: jsonapi.Query(g.Match),
 		DeliverySettings: jsonapi.DeliverySettings{
 			Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
 			Lease: g.Lease, RetryMin: g.RetryMin, RetryMax: g.RetryMax, Erasures: erasures,
-			BypassTypes: bypassTypes,
+			BypassTypes: bypassTypes, Hidden: "deliver", Hold: group.HoldOf(g),
 		},
 	}
+	if g.Rate.Events > 0 {
+		shown.Rate = times.FormatRate(g.Rate)
+	}
+	if g.Concurrency > 0 {
+		shown.Concurrency = &g.Concurrency
+	}
+	if g.SkipHidden {
+		shown.Hidden = "skip"
+	}
+	return shown
 }
 
 func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
@@ -43,7 +54,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 }
 
 // applySettings changes those settings of a group that are given.
-func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
+func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) (err error) {
 	if s.Ordered != nil {
 		g.Unordered = !*s.Ordered
 	}
@@ -61,7 +72,20 @@ func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 	g.MaxAttempts, g.InFlight = cmp.Or(s.MaxAttempts, g.MaxAttempts), cmp.Or(s.InFlightMax, g.InFlight)
 	g.Lease = cmp.Or(s.Lease, g.Lease)
 	g.RetryMin, g.RetryMax = cmp.Or(s.RetryMin, g.RetryMin), cmp.Or(s.RetryMax, g.RetryMax)
-	return nil
+	switch s.Hidden {
+	case "":
+	case "deliver":
+		g.SkipHidden = false
+	case "skip":
+		g.SkipHidden, g.Hold = true, 0
+	default:
+		return invalid("hidden is %.40q; it must be deliver or skip", s.Hidden)
+	}
+	g.Hold, g.Concurrency = cmp.Or(s.Hold, g.Hold), *cmp.Or(s.Concurrency, &g.Concurrency)
+	if s.Rate != "" {
+		g.Rate, err = times.ParseRate(s.Rate)
+	}
+	return err
 }
 
 // List the consumer groups with their progress.

@@ -117,6 +117,29 @@ public final class Group {
         Stream.of(classes).flatMap(type -> EventClasses.typesOf(type).stream()).toList());
   }
 
+  /** Limits the deliveries to all workers together, as in {@code 5/s}. {@code none} removes it. */
+  public Group rate(String rate) {
+    return set("rate", requireNonNull(rate, "rate"));
+  }
+
+  /** Limits the unsettled deliveries of all workers together. 0 removes the limit. */
+  public Group concurrency(int deliveries) {
+    if (deliveries < 0) {
+      throw new IllegalArgumentException("concurrency is " + deliveries + "; pass at least 0");
+    }
+    return set("concurrency", deliveries);
+  }
+
+  /** Sets whether the group skips events that are deleted, truncated or expired meanwhile. */
+  public Group skipHidden(boolean skip) {
+    return set("hidden", skip ? "skip" : "deliver");
+  }
+
+  /** Sets how long scavenges leave such events for the group. The default is 7 days. */
+  public Group hold(Duration hold) {
+    return set("hold", positive(hold, "hold"));
+  }
+
   private Group select(String field, Object value) {
     Json next = selection.toBuilder().put(field, value).build();
     boolean twoSources = next.has("stream") && next.has("category");

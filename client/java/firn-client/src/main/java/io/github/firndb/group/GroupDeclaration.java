@@ -116,8 +116,10 @@ final class GroupDeclaration {
   private static Object meaning(Json object, String field) {
     Optional<Json> value = object.find(field);
     return switch (field) {
-      case "lease", "retry_min", "retry_max" ->
+      case "lease", "retry_min", "retry_max", "hold" ->
           value.map(Json::asString).map(Params::parseDuration);
+      case "concurrency" -> value.map(Json::asLong).orElse(0L);
+      case "rate" -> meaningOfRate(value.map(Json::asString).orElse("none"));
       case "ordered", "erasures" -> value.map(Json::asBoolean).orElse(false);
       case "types", "tags", "bypass_types", "type_prefixes", "stream_prefixes" ->
           Set.copyOf(value.map(Json::asList).orElse(List.of()));
@@ -128,6 +130,11 @@ final class GroupDeclaration {
               .collect(Collectors.toSet());
       default -> value;
     };
+  }
+
+  private static Object meaningOfRate(String rate) {
+    String[] parts = rate.replaceFirst("/(?=\\D)", "/1").split("/", 2);
+    return parts.length == 2 ? List.of(parts[0], Params.parseDuration(parts[1])) : rate;
   }
 
   private static String describeSelection(Json object) {
