@@ -43,6 +43,12 @@ func owedBound(after command.Cutoff) lookup.Bound {
 	return lookup.Bound{Position: after.Position, Time: after.Micros, WithTruncated: true}
 }
 
+// KeepsHidden reports whether the newest scavenge has left events for a holder.
+func (e *Engine) KeepsHidden() bool {
+	all := e.store.State().Scavenges
+	return len(all) > 0 && all[len(all)-1].Kept.HasHolds()
+}
+
 // HiddenThen reports for each event whether it was hidden at a cutoff, whatever has happened since.
 func (e *Engine) HiddenThen(events []Place, at command.Cutoff) ([]bool, error) {
 	return e.hiddenAsOf(e.store.State(), lookup.Bound{Position: at.Position, Time: at.Micros, AsThen: true}, events)

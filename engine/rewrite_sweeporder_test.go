@@ -95,7 +95,7 @@ func TestEstimateIsNearTheCount(t *testing.T) {
 		}
 	}
 	s.Apply(&command.Change{ID: firn.NewID(), Stream: []byte("junk"), Expect: firn.Any, Life: firn.Delete{}})
-	about, err := s.Engine().EstimateSweepable(t.Context(), time.Now().UnixMicro(), func(context.Context, engine.Swept, uint64) error { return nil })
+	about, err := s.Engine().EstimateSweepable(t.Context(), time.Now().UnixMicro(), nil, func(context.Context, engine.Swept, uint64) error { return nil })
 	if err != nil || about.Events < 70*58 || about.Events > 70*70 {
 		t.Errorf("estimated %+v (%v), want about %d events", about, err, 70*64)
 	}

@@ -18,6 +18,8 @@ type Status struct {
 	// Trouble describes a problem of this node or between the replicas; "": none.
 	Trouble string
 
+	NoSpace bool // appends are refused, because disks are full
+
 	// Warnings are about other members, and about incidents that nobody has dismissed.
 	Warnings []string
 }
@@ -80,6 +82,7 @@ func (n *Node) Joined() bool { return len(n.members()) > 0 }
 func (n *Node) Status() Status {
 	_, leader := n.raft.LeaderWithID()
 	s := Status{Leader: string(leader), Term: n.raft.CurrentTerm(), Commit: n.commitIndex(), Trouble: n.trouble(), Warnings: n.vet.allIncidents().Warnings()}
+	s.NoSpace = n.space.refuses() != nil
 	if w := n.unappliedWarning(); w != "" {
 		s.Warnings = append(s.Warnings, w)
 	}

@@ -37,7 +37,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	n.backupFigures(&f)
 	f.ScrubAge = n.scrubAge(r)
 	f.Archive = n.archiveFigures(r, stats.Layers)
-	f.Groups = n.groups()
+	f.Groups, f.Holds = n.groups(), n.service.Holds(n.ctx)
 	f.Views = n.service.ViewStatus()
 	if f.Schedules, err = r.engine.ScheduleStatus(); err != nil {
 		return metrics.Figures{}, false
@@ -66,7 +66,7 @@ func (n *Node) groups() (groups []metrics.Group) {
 	ctx, cancel := context.WithTimeout(n.ctx, groupsWait)
 	defer cancel()
 	for _, i := range n.service.GroupInfos(ctx) {
-		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagExact: i.LagExact, LagTime: i.LagTime, Parked: i.Parked, Waiting: i.WaitingEvents, InFlight: i.InFlight, Hidden: i.Hidden})
+		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagExact: i.LagExact, LagTime: i.LagTime, Parked: i.Parked, Waiting: i.WaitingEvents, InFlight: i.InFlight, Hidden: i.Hidden, Stopped: i.Group.Lost != ""})
 	}
 	return groups
 }

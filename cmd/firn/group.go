@@ -270,6 +270,12 @@ func (s *session) groupInfoFields(i *firn.GroupInfo) []output.Field {
 		rest = append(rest, output.Number("checkpoint", i.Checkpoint))
 	}
 	rest = append(rest, list("bypass_types", i.Group.BypassTypes))
+	if i.Held != nil {
+		rest = append(rest, output.Value("held", describeHold(i.Held), holdJSON(i.Held)))
+	}
+	if i.Group.Lost != "" {
+		rest = append(rest, output.Text("lost", i.Group.Lost))
+	}
 	waiting := []output.Field{output.Number("waiting_events", i.WaitingEvents)}
 	if i.WaitingEstimated {
 		waiting = append(waiting, output.Bool("waiting_estimated", true))

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy"
 )
 
@@ -40,6 +41,9 @@ func runGroupList(s *session, withProgress bool) error {
 	for i := range all {
 		rows[i] = append(groupFields(&all[i]), output.Bool("paused", all[i].Paused), list("bypass_types", all[i].BypassTypes))
 		rows[i] = append(rows[i], paceAndHoldFields(&all[i])...)
+		if all[i].Lost != "" {
+			s.warn(group.Stopped(&all[i]).Error())
+		}
 		if withProgress || s.print.Extended() {
 			calls.Go(func() (err error) {
 				rows[i], err = s.withGroupProgress(rows[i], all[i].Name)

@@ -31,8 +31,9 @@ func newGroupResumeCommand(c *console) *cobra.Command {
 	return completePauseCommand(c, false, &cobra.Command{
 		Use:   "resume NAME|--all",
 		Short: "Resume delivery for a paused consumer group",
-		Long: `Resume delivery for a paused consumer group, from where it stopped. To skip the backlog,
-first run firn group rewind NAME --to end.`,
+		Long: `Resume delivery for a paused consumer group, from where it stopped. A group
+that has lost events continues without them, and --all leaves it out. To skip the
+backlog, first run firn group rewind NAME --to end.`,
 	})
 }
 
@@ -56,7 +57,11 @@ func (s *session) setPaused(names []string, paused bool) error {
 			return err
 		}
 		for _, g := range groups {
-			names = append(names, g.Name)
+			if g.Lost == "" || paused {
+				names = append(names, g.Name)
+			} else {
+				s.warn(fmt.Sprintf("the group %s has lost events, and is resumed only by name; see firn group show %[1]s", g.Name))
+			}
 		}
 	}
 	change := s.db.ResumeGroup

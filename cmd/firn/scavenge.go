@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -29,13 +30,16 @@ tombstoned, or that have expired. Until a scavenge, a read as of an earlier poin
 time still shows events that were deleted or expired after that point. A scavenge
 removes them from every point in time. Positions and revisions do not change.
 
+Events that a consumer group has yet to handle stay, for seven days by default. After
+that, or if the disk is nearly full, they are removed, and the group stops.
+
 The command returns once the leader has removed the events. The other nodes remove them
 gradually in the background, without disrupting clients.
 
 Removed events remain for longer in old files, mainly the Raft log. With --purge, the
 command returns only when no file on any node contains them. If any nodes are down, it
-lists them and exits with status 5; run it again when they are back. To remove personal
-data, use firn erase.
+lists them and exits with status 5; run it again when they are back. It also fails if
+a group holds events. To remove personal data, use firn erase.
 
 A backup bucket (firn serve --bucket) keeps removed events until its backups expire, and
 --purge reports when that will be. --drop-backups takes a new backup and permanently
@@ -75,12 +79,14 @@ func (o *scavengeOptions) run(s *session) error {
 		if err != nil {
 			return err
 		}
+		s.noteLost(&could, "would lose")
 		return s.print.Object(removed(&could)...)
 	}
 	done, err := s.db.Scavenge(s.ctx, firn.NewID(), progress)
 	if err != nil {
 		return err
 	}
+	s.noteLost(&done, "has lost")
 	return s.print.Object(recorded(&done)...)
 }
 
@@ -94,11 +100,43 @@ func (o *scavengeOptions) ask(s *session) error {
 	if o.dropBackups {
 		what += " and all earlier backups"
 	}
+	s.noteLost(&could, "would lose")
 	return s.ask("Remove " + what + " permanently?")
 }
 
 func removed(s *wire.Scavenged) []output.Field {
-	return []output.Field{output.Number("layers", s.Layers), output.Number("events", s.Events), output.Number("bytes", s.Bytes)}
+	fields := []output.Field{output.Number("layers", s.Layers), output.Number("events", s.Events), output.Number("bytes", s.Bytes)}
+	if len(s.Holds) == 0 {
+		return fields
+	}
+	var texts []string
+	for i := range s.Holds {
+		texts = append(texts, describeHold(&s.Holds[i]))
+	}
+	return append(fields, output.Value("holds", strings.Join(texts, "; "), holdsJSON(s.Holds)))
+}
+
+func (s *session) noteLost(report *wire.Scavenged, verb string) {
+	for _, lost := range report.Lost {
+		s.warn("the " + strings.Replace(lost, ":", " "+verb, 1))
+	}
+}
+
+func describeHold(h *firn.Hold) string {
+	return fmt.Sprintf("%s %s holds %s (%s) since %s, until %s",
+		h.Kind, h.Name, plural(h.Events, "hidden event"), plural(h.Bytes, "byte"), h.Since.Format(time.RFC3339), h.Until.Format(time.RFC3339))
+}
+
+func holdJSON(h *firn.Hold) []byte {
+	return output.ObjectLine(output.Fields(h, "kind", "name", "events", "bytes", "since", "until"))
+}
+
+func holdsJSON(holds []firn.Hold) []byte {
+	var all [][]byte
+	for i := range holds {
+		all = append(all, holdJSON(&holds[i]))
+	}
+	return jsonline.List(all)
 }
 
 func recorded(s *wire.Scavenged) []output.Field {
@@ -115,6 +153,7 @@ func runPurge(s *session, dropBackups bool) error {
 	if err != nil {
 		return err
 	}
+	s.noteLost(&done.Scavenged, "has lost")
 	var nodes [][]byte
 	var texts, left []string
 	for _, m := range done.Members {

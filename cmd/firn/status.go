@@ -62,6 +62,9 @@ func runClusterStatus(s *session) error {
 	if warnings := append(s.warningsOfNodes(), status.Warnings...); len(warnings) > 0 {
 		o.Strings("warnings", warnings)
 	}
+	if len(status.Holds) > 0 {
+		o.JSON("holds", holdsJSON(status.Holds))
+	}
 	if status.Bucket != nil {
 		o.JSON("bucket", output.ObjectLine(bucketFields(status.Bucket, s.now())))
 	}
@@ -113,6 +116,9 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	}
 	if ages := scrubAges(status.Nodes, s.now()); ages != "" {
 		fmt.Fprintln(s.print.W, s.print.Wrap("last complete scrub: "+ages))
+	}
+	for i := range status.Holds {
+		fmt.Fprintln(s.print.W, s.print.Wrap(describeHold(&status.Holds[i])))
 	}
 	for _, warning := range status.Warnings {
 		fmt.Fprintln(s.print.W, s.print.Wrap("warning: "+warning))

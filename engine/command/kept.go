@@ -34,6 +34,9 @@ type Kept struct {
 	Streams    map[string]uint64 `json:"streams,omitempty"`    // keep their events from this revision on
 }
 
+// HasHolds reports whether more stays than what was hidden after the cutoff. k may be nil.
+func (k *Kept) HasHolds() bool { return k != nil && len(k.Categories)+len(k.Streams) > 0 }
+
 // CutoffOf returns the cutoff of a category's streams.
 func (k *Kept) CutoffOf(category string) Cutoff {
 	at := k.Cutoff

@@ -16,7 +16,7 @@ import (
 func (w *world) inBacklog(e engine.Place) (unhandled, parked bool) {
 	w.t.Helper()
 	event := firn.Event{Stream: e.Stream, Revision: firn.Revision(e.Revision), Position: e.Position, Type: "T"}
-	unhandled, parked, err := group.NewBacklog(w.s.Engine(), w.group).Has(&event)
+	unhandled, parked, err := group.NewBacklog(w.s.Engine(), w.group, false, time.Now()).Has(&event)
 	if err != nil {
 		w.t.Fatal(err)
 	}

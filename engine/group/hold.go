@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -30,7 +29,7 @@ func Holder(e *engine.Engine, g firn.Group) (_ hold.Holder, holds bool) {
 		}
 		return err
 	}
-	return hold.Holder{Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: cmp.Or(g.Hold, holdDefault), Find: find}, found && !skipsHidden(&g)
+	return hold.Holder{Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), Find: find}, found && !skipsHidden(&g)
 }
 
 // holdSearch finds the hidden events that a group has not settled. It begins with the progress and
@@ -170,6 +169,9 @@ func Stopped(g *firn.Group) error {
 	}
 	return firn.Errorf(firn.ErrMissed, "the group %s has stopped, because it has lost %s; to continue without them, run firn group resume %[1]s", g.Name, g.Lost)
 }
+
+// Stopped is [Stopped] for the coordinator's group.
+func (c *Coordinator) Stopped() error { return Stopped(new(c.settings())) }
 
 // lostBytesMax is about how much a group remembers of its losses.
 const lostBytesMax = 4096

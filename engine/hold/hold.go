@@ -39,6 +39,8 @@ type Options struct {
 	KeepMax  time.Duration
 
 	After firn.Position // holders may leave out the events up to here; 0 for a scavenge
+
+	Counts bool // no scavenge follows, so the events of holds that have expired are still held
 }
 
 // Survey is what a scavenge must know about holds.
@@ -54,7 +56,7 @@ type Loss struct{ Kind, Name, What string }
 // Take surveys the holds as of the head. It calls holders after it has noted the head, so that none is
 // missed that exists by then.
 func Take(ctx context.Context, e *engine.Engine, o Options, holders func() ([]Holder, error)) (Survey, error) {
-	if e.Version() < command.VersionHolds {
+	if e.ClusterVersion() < command.VersionHolds {
 		return Survey{}, nil
 	}
 	sight := e.Sight(o.Ages)

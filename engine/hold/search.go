@@ -38,16 +38,20 @@ type Event struct {
 func newSearch(e *engine.Engine, sight engine.Sight, h *Holder, o *Options, b *bound) (s *Search, err error) {
 	s = &Search{
 		Head: sight.Head(), After: o.After, engine: e, sight: sight, bound: b, expired: b.Cutoff,
-		keep: h.Keep, why: "after a hold of " + times.FormatDuration(h.Keep),
+		keep: h.Keep, why: "after a hold of " + times.FormatEvery(h.Keep),
 		hold: firn.Hold{Kind: h.Kind, Name: h.Name, Since: o.Ages.UTC().Truncate(time.Second)},
 	}
 	if o.Shortage != "" && o.KeepMax < h.Keep {
 		s.keep, s.why = o.KeepMax, "because "+o.Shortage
 	}
-	if s.owed, err = e.OwedAfter(h.Created); err != nil || s.keep == 0 {
+	if s.owed, err = e.OwedAfter(h.Created); err != nil {
 		return s, err
 	}
-	s.expired, err = s.cutoffAt(o.Ages.Add(-s.keep))
+	if o.Counts {
+		s.expired = command.Cutoff{}
+	} else if s.keep > 0 {
+		s.expired, err = s.cutoffAt(o.Ages.Add(-s.keep))
+	}
 	return s, err
 }
 

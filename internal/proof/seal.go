@@ -153,6 +153,9 @@ func (s *sealing) appendScavenged(ctx context.Context, last scavenge) error {
 	if last.position <= s.start {
 		return nil
 	}
+	if all, err := s.hasRemovedAll(ctx, last); !all || err != nil {
+		return err
+	}
 	moment := firn.MomentPoint(last.agesAsOf)
 	before, _, err := s.resolve(ctx, moment)
 	if err != nil || before <= s.start {

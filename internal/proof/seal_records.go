@@ -128,10 +128,14 @@ func (s *sealing) replaceIfErased(e *firn.Event) error {
 }
 
 // addScavenged adds what a new scavenge has removed: what was hidden at its position, unless it expired
-// only after the moment for ages. Where lists of streams as of the two differ, a read decides.
+// only after the moment for ages, or is held. Where lists of streams as of the two differ, a read decides.
 func (s *sealing) addScavenged(ctx context.Context, last scavenge, gone *goneEvents) error {
 	if last.position <= s.start {
 		return nil
+	}
+	removedAll, err := s.hasRemovedAll(ctx, last)
+	if err != nil {
+		return err
 	}
 	gone.readAll = true
 	nextEarlier, stop := iter.Pull2(s.db.Streams(ctx, firn.StreamQuery{System: true, Bound: firn.MomentPoint(last.agesAsOf)}))
@@ -145,7 +149,7 @@ func (s *sealing) addScavenged(ctx context.Context, last scavenge, gone *goneEve
 			}
 		}
 		var certain firn.Revision
-		if earlier.Name == info.Name {
+		if earlier.Name == info.Name && removedAll {
 			certain = firstVisible(&earlier)
 		}
 		below, err := s.readRevisions(ctx, info.Name, certain, firstVisible(info), func(*firn.Event) error { return nil })

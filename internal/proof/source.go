@@ -87,6 +87,22 @@ func (s source) requireHistory(ctx context.Context, history firn.ID) error {
 type scavenge struct {
 	position firn.Position // 0: there is none
 	agesAsOf time.Time
+	kept     *kept // nil: nothing
+}
+
+// kept says that a scavenge has left hidden events: those of holds, and those hidden after a position.
+type kept struct {
+	Position            firn.Position
+	Categories, Streams json.RawMessage
+}
+
+// hasRemovedAll reports whether all that was hidden at the moment for ages is gone.
+func (s source) hasRemovedAll(ctx context.Context, last scavenge) (bool, error) {
+	if k := last.kept; k == nil || k.Categories != nil || k.Streams != nil {
+		return k == nil, nil
+	}
+	p, _, err := s.resolve(ctx, firn.MomentPoint(last.agesAsOf))
+	return p <= last.kept.Position, err
 }
 
 // lastScavenge returns the last scavenge up to a bound.
@@ -94,7 +110,12 @@ func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last sca
 	q := firn.Query{Stream: firn.ScavengesStream, Bound: firn.PositionPoint(bound), Backwards: true, Limit: 1}
 	err = s.eachInStream(ctx, q, func(e *firn.Event) error {
 		ages, err := agesAsOf(e)
-		last = scavenge{position: min(e.Position, bound), agesAsOf: ages}
+		if err != nil {
+			return err
+		}
+		var data struct{ Kept *kept }
+		err = json.Unmarshal(e.Data, &data)
+		last = scavenge{position: min(e.Position, bound), agesAsOf: ages, kept: data.Kept}
 		return err
 	})
 	return last, err

@@ -77,7 +77,7 @@ func (a *Applier) keptAt(kept *command.Kept, ages int64) (*command.Kept, error) 
 		return nil, firn.Errorf(firn.ErrInvalid, "a scavenge that keeps events needs cluster version %d, and a cutoff before the head", command.VersionHolds)
 	case kept.Position < a.scavengedAt(): // it may name revisions that are gone by now
 		return nil, firn.Errorf(firn.ErrStale, "another scavenge has come first")
-	case len(kept.Categories)+len(kept.Streams) == 0 && kept.Position == a.progress.Head && kept.Micros >= ages:
+	case !kept.HasHolds() && kept.Position == a.progress.Head && kept.Micros >= ages:
 		return nil, nil
 	}
 	return kept, nil

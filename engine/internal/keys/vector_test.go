@@ -173,7 +173,7 @@ func values() []struct {
 			}
 			return *r, nil
 		}},
-		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0}, {300, 1_772_000_000_000_001, 2}}), func(b []byte) (any, error) {
+		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0, nil}, {300, 1_772_000_000_000_001, 2, nil}}), func(b []byte) (any, error) {
 			return keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
 		}},
 		{"group-progress", progress.Append(nil), func(b []byte) (any, error) {

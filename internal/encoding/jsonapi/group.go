@@ -73,6 +73,8 @@ type GroupInfo struct {
 	// The caller has `define`, but may neither read nor consume the group's streams. All positions, counts and rates are then
 	// 0, and mean nothing
 	ProgressHidden bool `json:"progress_hidden,omitempty"`
+	// The events that a scavenge has removed before the group settled them. It delivers nothing until it is resumed
+	Lost string `json:"lost,omitempty"`
 }
 
 // ConsumerList answers GET /v1/groups/{name}/consumers.

@@ -22,4 +22,5 @@ type Cluster struct {
 	LastBackup time.Time          `json:"last_backup,omitzero"` // When a node last served a one-off backup
 	// All background tasks on the node that served the request, and the failing tasks on the other nodes
 	Tasks []wire.TaskStatus `json:"tasks" openapi:"required: false"`
+	Holds []firn.Hold       `json:"holds,omitempty"` // The hidden events that scavenges leave. Shown to operators
 }

@@ -67,7 +67,7 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, group
 		}
 		e.Events++
 		e.Types = tally(e.Types, firn.ErasureType{Type: c.Type, Events: 1, Fields: c.fields})
-		if err := groups.count(ctx, c.original); err != nil {
+		if err := groups.count(c.original); err != nil {
 			return err
 		}
 		if t.balances != nil {

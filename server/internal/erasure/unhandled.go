@@ -1,7 +1,6 @@
 package erasure
 
 import (
-	"context"
 	"time"
 
 	"github.com/firndb/firn"
@@ -17,26 +16,23 @@ type Group struct {
 // unhandled counts the events of a plan that groups have yet to handle.
 type unhandled struct {
 	target *target
-	now    time.Time
 	groups []groupCount
-	stream firn.StreamInfo // the last that was looked up
 }
 
 type groupCount struct {
 	firn.ErasureGroup
-	backlog     *group.Backlog
-	withDeleted bool
+	backlog *group.Backlog
 }
 
 func newUnhandled(t *target, groups []Group, now time.Time) *unhandled {
-	u := &unhandled{target: t, now: now}
+	u := &unhandled{target: t}
 	for _, g := range groups {
-		u.groups = append(u.groups, groupCount{firn.ErasureGroup{Group: g.Name}, group.NewBacklog(t.engine, g.Group), g.WithDeleted})
+		u.groups = append(u.groups, groupCount{firn.ErasureGroup{Group: g.Name}, group.NewBacklog(t.engine, g.Group, g.WithDeleted, now)})
 	}
 	return u
 }
 
-func (u *unhandled) count(ctx context.Context, stored *firn.Event) error {
+func (u *unhandled) count(stored *firn.Event) error {
 	if len(u.groups) == 0 {
 		return nil
 	}
@@ -48,9 +44,6 @@ func (u *unhandled) count(ctx context.Context, stored *firn.Event) error {
 	for i := range u.groups {
 		g := &u.groups[i]
 		waits, parked, err := g.backlog.Has(&e)
-		if waits && !parked {
-			waits, err = u.isDelivered(ctx, &e, g.withDeleted)
-		}
 		if err != nil {
 			return err
 		}
@@ -62,19 +55,6 @@ func (u *unhandled) count(ctx context.Context, stored *firn.Event) error {
 		}
 	}
 	return nil
-}
-
-// isDelivered reports false for a hidden event, which the group would pass anyway.
-func (u *unhandled) isDelivered(ctx context.Context, e *firn.Event, withDeleted bool) (_ bool, err error) {
-	if u.stream.Name != e.Stream {
-		if u.stream, err = u.target.engine.Stream(ctx, e.Stream, firn.Point{}, u.now); err != nil {
-			return false, err
-		}
-	}
-	if withDeleted {
-		return u.stream.State != firn.Tombstoned, nil
-	}
-	return u.stream.Events > 0 && e.Revision >= u.stream.FirstRevision, nil
 }
 
 func (u *unhandled) result() (all []firn.ErasureGroup) {

@@ -25,6 +25,7 @@ type Figures struct {
 	Caches      []Cache
 	Groups      []Group // only while the node leads
 	Views       []firn.View
+	Holds       []firn.Hold
 
 	ScavengeLayersLeft uint64
 	Schedules          firn.ScheduleStatus
@@ -74,6 +75,7 @@ type Certificate struct {
 
 // Group has the metrics of a consumer group.
 type Group struct {
+	Stopped  bool
 	Name     string
 	Lag      uint64 // events
 	LagExact bool
@@ -157,6 +159,13 @@ func (g gauges) Collect(values chan<- prometheus.Metric) {
 		out.add(groupWait, float64(group.Waiting), group.Name)
 		out.add(groupFlight, float64(group.InFlight), group.Name)
 		out.add(groupHidden, float64(group.Hidden), group.Name)
+		out.add(groupLost, oneIf(group.Stopped), group.Name)
+	}
+	for _, h := range f.Holds {
+		out.add(holdEvents, float64(h.Events), h.Kind, h.Name)
+		out.add(holdBytes, float64(h.Bytes), h.Kind, h.Name)
+		out.add(holdAge, f.Schedules.Now.Sub(h.Since).Seconds(), h.Kind, h.Name)
+		out.add(holdLeft, h.Until.Sub(f.Schedules.Now).Seconds(), h.Kind, h.Name)
 	}
 	out.add(schedulesPending, float64(f.Schedules.Pending))
 	out.add(schedulesFailed, float64(f.Schedules.Failed))

@@ -67,8 +67,19 @@ var (
 	groupTime   = gauge("firn_group_lag_seconds", "Age of the oldest unsettled event.", "group")
 	groupParked = gauge("firn_group_parked_events", "Parked events, which are the group's dead letter queue.", "group")
 	groupWait   = gauge("firn_group_waiting_events", "Events that wait for a parked event of their stream. They are not part of the lag.", "group")
-	groupHidden = counter("firn_group_hidden_events_total", "Events that were deleted, truncated or expired before the group processed them.", "group") // [deleted, truncated or expired](../guides/groups.md#hidden-events)
+	groupHidden = counter("firn_group_hidden_events_total", "Hidden events that the group has passed without delivering them.", "group") // [Hidden events](../guides/groups.md#hidden-events)
 	groupFlight = gauge("firn_group_in_flight", "Events that have been delivered but not yet settled.", "group")
+	groupLost   = gauge("firn_group_stopped", "1 while the group is stopped, because a scavenge has removed events that it held.", "group")
+)
+
+// Holds
+//
+// Each node reports the [hidden events that are held](../guides/groups.md#hidden-events), by the holder's `kind` and `name`.
+var (
+	holdEvents = gauge("firn_hold_events", "Hidden events that scavenges leave for the holder.", "kind", "name")
+	holdBytes  = gauge("firn_hold_bytes", "The size of those events.", "kind", "name")
+	holdAge    = gauge("firn_hold_age_seconds", "Time since the first of them was hidden.", "kind", "name")
+	holdLeft   = gauge("firn_hold_left_seconds", "Time until a scavenge may remove that event.", "kind", "name")
 )
 
 // Backups

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -37,6 +38,7 @@ type coordinated struct {
 	types     []string // under which the events are stored
 	prefixes  []string
 	bypassing []string
+	stopped   error // see [group.Stopped]
 }
 
 func (g *coordinated) hasTypesOf(settings *firn.Group) bool {
@@ -129,7 +131,7 @@ func (c *coordinators) coordinate() {
 	}
 	c.mu.Unlock()
 	for _, g := range ended {
-		g.Stop(firn.Errorf(firn.ErrNotFound, "the group was deleted"))
+		g.Stop(cmp.Or(g.stopped, error(firn.Errorf(firn.ErrNotFound, "the group was deleted"))))
 	}
 }
 
@@ -146,9 +148,10 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 		}
 		defined[d.Name] = true
 		g := c.groups[d.Name]
-		if g != nil && g.created != progress.Created {
-			ended = append(ended, g)
-			g = nil
+		stopped := group.Stopped(&settings)
+		if stopsNow := stopped != nil && g != nil && g.stopped == nil; stopsNow || g != nil && g.created != progress.Created {
+			g.stopped = stopped // so its consumers and waits end
+			ended, g = append(ended, g), nil
 		}
 		if g == nil {
 			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
@@ -161,6 +164,7 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 		} else if g.version != d.Version || !g.hasTypesOf(&settings) {
 			g.Update(settings)
 		}
+		g.stopped = stopped
 		g.version, g.types, g.prefixes, g.bypassing = d.Version, settings.Types, settings.TypePrefixes, settings.BypassTypes
 	}
 	for name, g := range c.groups {

@@ -169,7 +169,7 @@ func (df definer) deployedGroup(ctx context.Context, r *Replica, g firn.Group, g
 		return item, err
 	}
 	if before == nil {
-		g.Paused = false
+		g.Paused, g.Lost = false, ""
 		after, err := df.beginning(ctx, r, &g, planned)
 		item.Body = group.Encode(&g, after)
 		return item, err

@@ -79,7 +79,7 @@ func (g Guard) idleness(ctx context.Context, names []string, head firn.Position,
 		if _, err := g.requireGroup(ctx, firn.RightRead, "wait for a group", name); err != nil {
 			return nil, err
 		}
-		c, err := g.s.coordinator(ctx, name)
+		c, err := g.s.delivering(ctx, name)
 		if err != nil {
 			return nil, err
 		}

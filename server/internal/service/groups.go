@@ -19,7 +19,7 @@ import (
 // definition gets the id, so a retry with the same id is recognised.
 func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group) (firn.Position, error) {
 	g = group.WithDefaults(g)
-	g.Paused = false
+	g.Paused, g.Lost = false, ""
 	if err := checkGroup(&g); err != nil {
 		return 0, err
 	}
@@ -212,7 +212,7 @@ func changedGroup(ctx context.Context, now *firn.Group, next firn.Group, after f
 	if ctx.Value(olderCallerKey{}) != nil {
 		next.Rate, next.Concurrency, next.SkipHidden, next.Hold = now.Rate, now.Concurrency, now.SkipHidden, now.Hold
 	}
-	next.Paused, next.Extra = now.Paused, cmp.Or(next.Extra, now.Extra)
+	next.Paused, next.Lost, next.Extra = now.Paused, now.Lost, cmp.Or(next.Extra, now.Extra)
 	return group.Encode(&next, after), nil
 }
 
@@ -253,7 +253,21 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 	if defined, _ := s.definedGroup(ctx, name); defined != nil { // not the types under which the events are stored
 		info.Group.Types, info.Group.TypePrefixes, info.Group.BypassTypes = defined.Types, defined.TypePrefixes, defined.BypassTypes
 	}
+	for _, h := range s.Holds(ctx) {
+		if h.Kind == group.HoldKind && h.Name == name {
+			info.Held = &h
+		}
+	}
 	return info, err
+}
+
+// delivering returns the coordinator of a group, unless that has stopped.
+func (s *Service) delivering(ctx context.Context, name string) (*group.Coordinator, error) {
+	c, err := s.coordinator(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.Stopped()
 }
 
 func (s *Service) coordinator(ctx context.Context, name string) (*group.Coordinator, error) {
@@ -347,7 +361,7 @@ func (s *Service) Rewind(ctx context.Context, name string, to firn.Point, dryRun
 
 // WaitGroup is [firn.Groups.WaitGroup].
 func (s *Service) WaitGroup(ctx context.Context, name string, p firn.Position) (parked uint64, err error) {
-	c, err := s.coordinator(ctx, name)
+	c, err := s.delivering(ctx, name)
 	if err != nil {
 		return 0, err
 	}

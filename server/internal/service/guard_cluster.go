@@ -38,7 +38,11 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 	if refusal == nil && countsSchedules(who) {
 		status.Warnings = append(status.Warnings, g.s.failedSchedulesWarnings()...)
 	}
+	if r, err := g.s.current(); err == nil {
+		status.Warnings = append(status.Warnings, stoppedWarnings(r.Engine, operates)...)
+	}
 	if operates {
+		status.Holds = g.s.Holds(ctx)
 		status.Warnings = append(status.Warnings, who.table.IssuersWarnings()...)
 	} else {
 		for i := range status.Tasks {

@@ -156,6 +156,11 @@ func (g Guard) Groups(ctx context.Context) ([]firn.Group, error) {
 		return nil, err
 	}
 	all, err := g.s.Groups(ctx)
+	for i := range all {
+		if all[i].Lost != "" && !who.seesGroup(&all[i]) {
+			all[i].Lost = "events; the details need the read permission"
+		}
+	}
 	return slices.DeleteFunc(all, func(of firn.Group) bool { return !who.seesGroup(&of) && !who.Defines() }), err
 }
 

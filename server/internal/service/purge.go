@@ -41,7 +41,11 @@ func (s *Service) purge(ctx context.Context, actor string, done wire.Scavenged, 
 	if purged.Bucket, url, err = node.PurgeBucket(ctx, dropBackups, alive); err != nil {
 		return purged, err
 	}
-	return purged, reportDuring(ctx, alive, func() error { return b.recordPurged(ctx, erasures, url, &purged) })
+	err = reportDuring(ctx, alive, func() error { return b.recordPurged(ctx, erasures, url, &purged) })
+	if err == nil && len(done.Holds) > 0 {
+		err = errStillHeld(done.Holds)
+	}
+	return purged, err
 }
 
 func (b *background) recordPurged(ctx context.Context, purge firn.Position, bucketURL string, answers *wire.Purged) error {

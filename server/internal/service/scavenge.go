@@ -3,6 +3,8 @@ package service
 import (
 	"context"
 	"crypto/rand"
+	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/hold"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
@@ -39,6 +42,7 @@ func (s Schedule) open(now time.Time) bool {
 type sweeper struct {
 	service *Service
 	replica *Replica
+	holds   *holds
 	leads   func() bool
 	counted time.Time // time of the last count; only the task uses it
 
@@ -60,8 +64,8 @@ const (
 	sweepLogEvery = 10 * time.Second
 )
 
-func newSweeper(s *Service, r *Replica, leads func() bool) *sweeper {
-	return &sweeper{service: s, replica: r, leads: leads, counted: s.options.Now().Add(scavengeFirst - countEvery)}
+func newSweeper(s *Service, h *holds, leads func() bool) *sweeper {
+	return &sweeper{service: s, replica: h.replica, holds: h, leads: leads, counted: s.options.Now().Add(scavengeFirst - countEvery)}
 }
 
 func (w *sweeper) task() task.Task {
@@ -76,11 +80,13 @@ func (w *sweeper) step(ctx context.Context) (task.Next, error) {
 		return task.After(sweepPoll), w.sweep(ctx, through)
 	}
 	now := w.clock()
-	if since := now.Sub(w.counted); since >= 0 && since < countEvery { // below 0: the clock was put back
+	since := now.Sub(w.counted) // below 0: the clock was put back
+	isUrgent := since >= shortHold && w.replica.Log.ShortOfSpace() && len(w.service.Holds(ctx)) > 0
+	if since >= 0 && since < countEvery && !isUrgent {
 		return task.Skip(sweepPoll), nil
 	}
 	w.counted = now
-	err := w.consider(ctx, now)
+	err := w.consider(ctx, now, isUrgent)
 	if err != nil {
 		w.counted = w.clock().Add(countRetry - countEvery)
 	}
@@ -90,29 +96,29 @@ func (w *sweeper) step(ctx context.Context) (task.Next, error) {
 func (w *sweeper) clock() time.Time { return w.service.options.Now() }
 
 // consider counts what a scavenge could remove. On the leader it scavenges if it is time to,
-// and worth it.
-func (w *sweeper) consider(ctx context.Context, now time.Time) error {
-	ages, err := w.replica.agesAsOf(now)
+// and worth it. It is always time if held events fill the disk.
+func (w *sweeper) consider(ctx context.Context, now time.Time, isUrgent bool) error {
+	e := w.replica.Engine
+	survey, ages, err := w.holds.forScavenge(ctx, e.DroppedThrough())
 	if err != nil {
 		return err
 	}
-	e := w.replica.Engine
 	count := e.EstimateSweepable
 	if s := w.service.options.Scavenge; s.daily() && s.open(now) {
 		count = e.Sweepable // a single event decides
 	}
 	share := sleep.Share{Context: ctx, Rest: countRest, Activity: e.Activity}
-	could, err := count(ctx, record.Micros(ages), func(context.Context, engine.Swept, uint64) error { return share.Step() })
+	could, err := count(ctx, record.Micros(ages), survey.Kept, func(context.Context, engine.Swept, uint64) error { return share.Step() })
 	if err != nil {
 		return err
 	}
 	w.note(could)
-	return w.decide(ctx, could.Bytes)
+	return w.decide(ctx, could.Bytes, isUrgent)
 }
 
-func (w *sweeper) decide(ctx context.Context, could uint64) error {
+func (w *sweeper) decide(ctx context.Context, could uint64, isUrgent bool) error {
 	s := w.service.options.Scavenge
-	outsideHours := s.daily() && !s.open(w.clock())
+	outsideHours := s.daily() && !s.open(w.clock()) && !isUrgent
 	if !w.leads() || s.Off || outsideHours {
 		return nil
 	}
@@ -190,45 +196,60 @@ func (r *Replica) agesAsOf(now time.Time) (time.Time, error) {
 	return r.Engine.AgesAsOf(now, r.Log.SteadySince())
 }
 
-// scavengeItem returns the command that scavenges.
-func (s *Service) scavengeItem(scavenge command.Scavenge) (command.Item, error) {
-	r, err := s.current()
-	if err != nil {
-		return nil, err
-	}
-	ages, err := r.agesAsOf(s.options.Now())
-	if err != nil {
-		return nil, err
-	}
-	item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: scavenge}
-	rand.Read(item.Salt[:])
-	return item, nil
-}
-
-// scavenge proposes a scavenge.
-func (s *Service) scavenge(ctx context.Context, actor string, id firn.ID) (firn.Appended, error) {
+// scavenge proposes a scavenge. The result has no counts yet.
+func (s *Service) scavenge(ctx context.Context, actor string, id firn.ID) (done wire.Scavenged, _ error) {
 	if id.IsZero() {
-		return firn.Appended{}, firn.Errorf(firn.ErrInvalid, "a scavenge requires an id")
+		return done, firn.Errorf(firn.ErrInvalid, "a scavenge requires an id")
 	}
-	item, err := s.scavengeItem(command.Scavenge{Actor: []byte(actor), ID: id})
-	if err != nil {
-		return firn.Appended{}, err
+	for {
+		b, err := s.eraserAt(ctx, firn.Consistency{})
+		if err != nil {
+			return done, err
+		}
+		if _, _, err := b.replica.Log.Leadership(); err != nil {
+			return done, err
+		}
+		survey, ages, err := b.holds.forScavenge(ctx, 0)
+		if err != nil {
+			return done, err
+		}
+		for _, loss := range survey.Losses {
+			if err := b.holds.stop(ctx, actor, loss); err != nil {
+				return done, err
+			}
+		}
+		b.groups.coordinate()
+		item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: command.Scavenge{Actor: []byte(actor), ID: id}, Kept: survey.Kept}
+		rand.Read(item.Salt[:])
+		result, err := s.propose(ctx, command.AppendItem(nil, item))
+		if result.Appended.Repeated && b.replica.Engine.KeepsHidden() { // the survey does not say what that attempt has left
+			id = firn.NewID()
+		} else if !errors.Is(err, firn.ErrStale) {
+			done = reportOf(&survey)
+			done.Position, done.Time = result.Appended.Position, result.Appended.Time
+			return done, withID(err, id)
+		}
 	}
-	result, err := s.propose(ctx, command.AppendItem(nil, item))
-	if e := asError(err); e != nil && e.Kind == firn.ErrUnknown {
-		known := *e
-		known.IDs = []firn.ID{id}
-		err = &known
-	}
-	return result.Appended, err
 }
 
-// Scavenge removes everything that is hidden for good, also from reads of the
+func reportOf(survey *hold.Survey) wire.Scavenged {
+	report := wire.Scavenged{Holds: survey.Holds}
+	for _, loss := range survey.Losses {
+		report.Lost = append(report.Lost, fmt.Sprintf("%s %s: %s", loss.Kind, loss.Name, loss.What))
+	}
+	return report
+}
+
+// Scavenge removes everything that is hidden and not held for good, also from reads of the
 // past. It returns once this node, the leader, has freed the space; the others
 // free theirs by themselves. If ctx ends, the scavenge continues. A retry with
 // the same id does nothing more. It calls progress with numbers of layers.
 func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progress func(done, total uint64)) (wire.Scavenged, error) {
-	appended, err := s.scavenge(ctx, actor, id)
+	var report wire.Scavenged
+	err := reportDuring(ctx, func() { progress(0, 1) }, func() (err error) {
+		report, err = s.scavenge(ctx, actor, id)
+		return err
+	})
 	if err != nil {
 		return wire.Scavenged{}, err
 	}
@@ -237,12 +258,13 @@ func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progre
 	for {
 		b := s.background.Load()
 		if b == nil {
-			return wire.Scavenged{}, firn.Errorf(firn.ErrUnavailable, "this node is stopping; the scavenge at position %d continues automatically", appended.Position)
+			return wire.Scavenged{}, firn.Errorf(firn.ErrUnavailable, "this node is stopping; the scavenge at position %d continues automatically", report.Position)
 		}
 		_, swept := b.replica.Engine.Scavenged()
-		done := b.sweeper.progress(appended.Position)
+		done := b.sweeper.progress(report.Position)
 		if swept {
-			return wire.Scavenged{Position: appended.Position, Time: appended.Time, Layers: done.Layers, Events: done.Events, Bytes: done.Bytes}, nil
+			report.Layers, report.Events, report.Bytes = done.Layers, done.Events, done.Bytes
+			return report, nil
 		}
 		progress(done.Layers, max(done.Of, 1))
 		select {
@@ -255,17 +277,24 @@ func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progre
 
 // Scavengeable counts what a scavenge would remove from this node.
 func (s *Service) Scavengeable(ctx context.Context, progress func(done, total uint64)) (wire.Scavenged, error) {
-	r, err := s.consistent(ctx, firn.Consistency{})
+	b, err := s.eraserAt(ctx, firn.Consistency{})
 	if err != nil {
 		return wire.Scavenged{}, err
 	}
-	ages, err := r.agesAsOf(s.options.Now())
+	var survey hold.Survey
+	var ages time.Time
+	err = reportDuring(ctx, func() { progress(0, 1) }, func() (err error) {
+		survey, ages, err = b.holds.forScavenge(ctx, 0)
+		return err
+	})
 	if err != nil {
 		return wire.Scavenged{}, err
 	}
-	could, err := r.Engine.Sweepable(ctx, record.Micros(ages), func(ctx context.Context, done engine.Swept, _ uint64) error {
+	could, err := b.replica.Engine.Sweepable(ctx, record.Micros(ages), survey.Kept, func(ctx context.Context, done engine.Swept, _ uint64) error {
 		progress(done.Layers, done.Of)
 		return ctx.Err()
 	})
-	return wire.Scavenged{Layers: could.Layers, Events: could.Events, Bytes: could.Bytes}, err
+	report := reportOf(&survey)
+	report.Layers, report.Events, report.Bytes = could.Layers, could.Events, could.Bytes
+	return report, err
 }

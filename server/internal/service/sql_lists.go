@@ -44,7 +44,7 @@ func (c sqlCaller) Parked(ctx context.Context, e *engine.Engine) iter.Seq2[query
 			g, _, err := group.Decode(definitions[i].Name, definitions[i].Body)
 			if err == nil && (c.who == nil || c.who.seesGroup(&g)) {
 				err = group.EachParked(e, g.Name, 0, func(a *command.Aside) bool {
-					parked, schema, err := group.ParkedAlone(ctx, e, a, c.s.options.Now())
+					parked, schema, err := group.ParkedAlone(ctx, e, &g, a, c.s.options.Now())
 					if err = cmp.Or(err, ctx.Err()); err != nil || c.who == nil || c.who.seesParked(&parked) {
 						parked.Type = upcasters.Names(parked.Stream, parked.Type, schema)[0]
 						more = yield(query.ParkedEvent{Group: g.Name, ParkedEvent: parked}, err) && err == nil

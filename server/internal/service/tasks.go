@@ -22,6 +22,7 @@ type background struct {
 	offers  *offers
 	cover   *archiveCover
 	sweeper *sweeper
+	holds   *holds
 	eraser  *erasure.Eraser
 	views   *views.Views // nil: they are off
 
@@ -35,6 +36,7 @@ func (b *background) replicaTasks() []task.Task {
 	all := []task.Task{
 		b.usersTask(),
 		b.sweeper.task(),
+		b.holds.task(),
 		b.store.IndexIDs(),
 		b.store.IndexTags(),
 	}
@@ -88,7 +90,8 @@ func (s *Service) newBackground(r *Replica) *background {
 	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r), offers: newOffers(s)}
 	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule, HasTestClock: s.options.TestClock != nil}
 	b.cover = &archiveCover{service: s, engine: r.Engine}
-	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
+	b.holds = newHolds(s, r)
+	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, b.holds, b.leads)
 	return b
 }
 

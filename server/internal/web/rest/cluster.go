@@ -19,7 +19,7 @@ func getCluster(ctx context.Context, c *Call) (*statusjson.Cluster, error) {
 	}
 	return &statusjson.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
-		Access: s.Access, Warnings: s.Warnings, Nodes: s.Nodes, Bucket: s.Bucket, LastBackup: s.LastBackup.UTC(), Tasks: s.Tasks,
+		Access: s.Access, Warnings: s.Warnings, Nodes: s.Nodes, Bucket: s.Bucket, LastBackup: s.LastBackup.UTC(), Tasks: s.Tasks, Holds: s.Holds,
 	}, err
 }
 

@@ -48,7 +48,7 @@ func groupOf(g *firn.Group) jsonapi.Group {
 
 func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.GroupInfo {
 	return jsonapi.GroupInfo{
-		Group: groupOf(&i.Group), GroupInfo: *i, MayConsume: c.Guard.MayConsume(ctx, &i.Group), Hidden: i.Hidden, Paused: i.Group.Paused, Checkpoint: i.Checkpoint,
+		Group: groupOf(&i.Group), GroupInfo: *i, MayConsume: c.Guard.MayConsume(ctx, &i.Group), Hidden: i.Hidden, Paused: i.Group.Paused, Lost: i.Group.Lost, Checkpoint: i.Checkpoint,
 		WaitingEvents: i.WaitingEvents, WaitingEstimated: i.WaitingEstimated,
 	}
 }

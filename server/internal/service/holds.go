@@ -1,0 +1,167 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/engine/hold"
+	"github.com/firndb/firn/internal/task"
+)
+
+// holds surveys the hidden events that are still needed: for each scavenge, and when somebody asks.
+type holds struct {
+	service *Service
+	replica *Replica
+	asks    chan chan struct{} // each is closed when a new survey is known
+
+	last   atomic.Pointer[[]firn.Hold]
+	isSlow atomic.Bool
+}
+
+const (
+	surveyCheap    = 20 * time.Millisecond  // such a survey needs no rest
+	surveyRest     = 100                    // times as long as another has taken
+	surveyPatience = 200 * time.Millisecond // of those who ask
+
+	// shortHold spares the groups that are only a moment behind, while the disk is near its reserve.
+	shortHold = time.Minute
+)
+
+func newHolds(s *Service, r *Replica) *holds {
+	h := &holds{service: s, replica: r, asks: make(chan chan struct{}, 1)}
+	h.last.Store(new([]firn.Hold))
+	return h
+}
+
+func (h *holds) task() task.Task {
+	// Replica task: Counts the [hidden events that groups hold](../guides/groups.md#hidden-events).
+	// If it fails: The status and the metrics show an earlier count.
+	return task.Task{Name: "holds", Step: h.step, Warning: "the held events were not counted"}
+}
+
+func (h *holds) step(ctx context.Context) (task.Next, error) {
+	select {
+	case known := <-h.asks:
+		defer close(known)
+	case <-ctx.Done():
+		return task.Skip(0), nil
+	}
+	began := time.Now()
+	// Expired holds count too, because their events stay until a scavenge.
+	survey, err := h.survey(ctx, hold.Options{Ages: h.service.options.Now(), After: h.replica.Engine.DroppedThrough(), Counts: true})
+	if err != nil {
+		return task.After(time.Second), err
+	}
+	h.last.Store(&survey.Holds)
+	cost := time.Since(began)
+	if h.isSlow.Store(cost > surveyCheap); cost > surveyCheap {
+		return task.After(surveyRest * cost), nil
+	}
+	return task.After(0), nil
+}
+
+// Holds returns the holds as this node has last counted them. It counts again if that is quick.
+func (s *Service) Holds(ctx context.Context) []firn.Hold {
+	b := s.background.Load()
+	if b == nil || !b.replica.Engine.MayHide() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, surveyPatience)
+	defer cancel()
+	known := make(chan struct{})
+	select {
+	case b.holds.asks <- known:
+		if b.holds.isSlow.Load() {
+			break
+		}
+		select {
+		case <-known:
+		case <-ctx.Done():
+		}
+	default:
+	}
+	return *b.holds.last.Load()
+}
+
+// forScavenge surveys the holds for a scavenge, leaving out the events up to a position.
+func (h *holds) forScavenge(ctx context.Context, after firn.Position) (hold.Survey, time.Time, error) {
+	ages, err := h.replica.agesAsOf(h.service.options.Now())
+	if err != nil {
+		return hold.Survey{}, ages, err
+	}
+	o := hold.Options{Ages: ages, After: after}
+	if log := h.replica.Log; log.Status().NoSpace {
+		o.Shortage = "the disk was full"
+	} else if log.ShortOfSpace() {
+		o.Shortage, o.KeepMax = "the disk was nearly full", shortHold
+	}
+	survey, err := h.survey(ctx, o)
+	return survey, ages, err
+}
+
+func (h *holds) survey(ctx context.Context, o hold.Options) (hold.Survey, error) {
+	e := h.replica.Engine
+	return hold.Take(ctx, e, o, func() (all []hold.Holder, _ error) {
+		definitions, _ := e.Definitions(command.ClassGroup)
+		for i := range definitions {
+			g, err := h.service.shapes.of(e).storedSelection(&definitions[i])
+			if err != nil {
+				return nil, err
+			}
+			if holder, holds := group.Holder(e, g); holds {
+				all = append(all, holder)
+			}
+		}
+		return all, nil
+	})
+}
+
+// stop stores a loss with its group, which stops that.
+func (h *holds) stop(ctx context.Context, actor string, loss hold.Loss) error {
+	h.service.options.Logger.Error("a consumer group loses events, and stops", "group", loss.Name, "lost", loss.What)
+	for {
+		d, found := h.replica.Engine.Definition(command.ClassGroup, loss.Name)
+		if !found {
+			return nil
+		}
+		body, err := group.WithLoss(d.Name, d.Body, loss.What)
+		if err == nil {
+			_, err = h.service.define(ctx, actor, firn.NewID(), &command.Define{Name: []byte(d.Name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
+		}
+		if !errors.Is(err, firn.ErrConflict) {
+			return err
+		}
+	}
+}
+
+// stoppedWarnings has one for each group that has lost events, or without details just their number.
+func stoppedWarnings(e *engine.Engine, withDetails bool) (all []string) {
+	definitions, _ := e.Definitions(command.ClassGroup)
+	for _, d := range definitions {
+		if g, _, err := group.Decode(d.Name, d.Body); err == nil && g.Lost != "" {
+			all = append(all, group.Stopped(&g).Error())
+		}
+	}
+	if len(all) > 0 && !withDetails {
+		return []string{fmt.Sprintf("consumer groups have lost events, and are stopped (%d); see firn group list", len(all))}
+	}
+	return all
+}
+
+// errStillHeld is the error of a purge that has left events.
+func errStillHeld(holds []firn.Hold) error {
+	var names []string
+	for _, h := range holds {
+		names = append(names, fmt.Sprintf("%s %s (%d)", h.Kind, h.Name, h.Events))
+	}
+	return firn.Errorf(firn.ErrIncomplete, "the purge is not complete: it has left hidden events that are held by %s. Purge again once they are handled. "+
+		"To give them up, drop or rewind past them, tombstone their streams, or run firn group update --hidden skip", strings.Join(names, ", "))
+}
