@@ -89,7 +89,7 @@ func TestEventsBehindAParkedOneAreCountedAlike(t *testing.T) {
 			t.Errorf("%d events of the group wait, want 2; %v", i.WaitingEvents, err)
 		}
 		w.change("a", firn.Delete{})
-		expectBehind(0)
+		expectBehind(2)
 		w.change("a", firn.Tombstone{})
 		expectBehind(0)
 	})
@@ -99,7 +99,7 @@ func TestRewindCountsWhatItDelivers(t *testing.T) {
 	t.Parallel()
 	for withDeleted, want := range map[bool]int{false: 1, true: 3} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})
+			w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, SkipHidden: true})
 			w.withDeleted = withDeleted
 			u := w.changeLeader()
 			w.appendTypes("a", "T", "T")

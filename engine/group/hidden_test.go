@@ -58,8 +58,8 @@ func (w *world) wantHidden(when string, want uint64) {
 	}
 }
 
-// Wherever the events of a stream wait when they are hidden, they are not delivered,
-// and each is counted once.
+// Wherever the events of a stream wait when they are hidden, a group that skips them does not deliver
+// them, and counts each once.
 func TestHiddenEvents(t *testing.T) {
 	t.Parallel()
 	const events = 40 // more than a layer
@@ -96,7 +96,7 @@ func TestHiddenEvents(t *testing.T) {
 			for i, g := range groups {
 				t.Run(fmt.Sprint(where, "/", h.name, "/", i), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) {
-						g.Name = "g"
+						g.Name, g.SkipHidden = "g", true
 						w := newWorld(t, g)
 						w.append("a-1", events)
 						wait(w)
@@ -132,7 +132,7 @@ func TestHiddenEvents(t *testing.T) {
 func TestHiddenWithoutConsumer(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, firn.Group{Name: "g", Category: "a", Types: []string{"T"}})
+		w := newWorld(t, firn.Group{Name: "g", SkipHidden: true, Category: "a", Types: []string{"T"}})
 		w.append("a-open", 1)
 		w.append("a-1", 3)
 		w.append("b-1", 3)
@@ -160,7 +160,7 @@ func TestHiddenWithoutConsumer(t *testing.T) {
 func TestStillDue(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w := newWorld(t, firn.Group{Name: "g", SkipHidden: true, All: true})
 		w.append("a-1", 1)
 		w.append("b-1", 1)
 		u := w.join(0)
@@ -177,7 +177,7 @@ func TestStillDue(t *testing.T) {
 func TestReasonOfHiddenEvent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w := newWorld(t, firn.Group{Name: "g", SkipHidden: true, All: true})
 		w.append("a-1", 2)
 		u := w.join(0)
 		w.settle(u, firn.Park, w.next(u, 1)...)
@@ -196,7 +196,7 @@ func TestReasonOfHiddenEvent(t *testing.T) {
 func TestRevealedEventsAreCountedOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w := newWorld(t, firn.Group{Name: "g", SkipHidden: true, All: true})
 		w.append("a", 1)
 		w.next(w.join(1), 1)
 		w.change("a", firn.Limits{MaxCount: 1})

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
@@ -40,13 +41,15 @@ func TestLagCountsWhatWaits(t *testing.T) {
 		t.Run(g.Name, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 			synctest.Test(t, func(t *testing.T) {
-				g.Unordered = true
+				g.Unordered, g.SkipHidden = true, true
 				w := newWorldIn(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 1000}}, g)
+				var written []firn.Event
 				write := func(stream string, n int, types ...string) {
 					drafts := make([]firn.Draft, n)
 					for i := range drafts {
 						typ := types[r.IntN(len(types))]
 						drafts[i] = firn.Draft{Type: typ, Tags: []string{"type:" + typ}}
+						written = append(written, firn.Event{Stream: stream, Type: typ, Tags: drafts[i].Tags})
 					}
 					if _, err := w.s.Append(t.Context(), firn.To(stream, firn.Any, drafts...)); err != nil {
 						t.Fatal(err)
@@ -78,6 +81,22 @@ func TestLagCountsWhatWaits(t *testing.T) {
 					}
 					w.wantLag(t.Context(), want, true)
 				}
+
+				// Otherwise it lags by all that was appended.
+				w.group.SkipHidden = false
+				w.restart()
+				want := uint64(0)
+				for _, e := range written {
+					q := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes, Match: g.Match}
+					if group.FollowsStream(&g, e.Stream) && q.WantsEvent(&e) {
+						want++
+					}
+				}
+				if _, err := w.c.Rewind(t.Context(), 0, false); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Minute)
+				w.wantLag(t.Context(), want, true)
 			})
 		})
 	}
@@ -111,7 +130,7 @@ func TestLagIsSampledWhileCountsAreSlow(t *testing.T) {
 	} {
 		t.Run(g.Name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				g.Unordered = true
+				g.Unordered, g.SkipHidden = true, true
 				w := newWorldIn(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 5000}}, g)
 				write := func(stream string, n int) {
 					drafts := slices.Repeat([]firn.Draft{{Type: stream[:1], Tags: []string{"of:" + stream[:1]}}}, n)
