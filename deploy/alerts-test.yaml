@@ -33,6 +33,9 @@ tests:
       - {series: 'firn_scrub_age_seconds{job="firn", instance="n1"}', values: 700000+15x480}
       - {series: 'firn_group_lag_seconds{job="firn", instance="n1", group="billing"}', values: 200x480}
       - {series: 'firn_group_parked_events{job="firn", instance="n1", group="billing"}', values: 0x480}
+      - {series: 'firn_group_stopped{job="firn", instance="n1", group="billing"}', values: 0x480}
+      - {series: 'firn_hold_age_seconds{job="firn", instance="n1", kind="group", name="billing"}', values: 0+15x480}
+      - {series: 'firn_hold_left_seconds{job="firn", instance="n1", kind="group", name="billing"}', values: 604800-15x480}
       - {series: 'firn_bucket_lag_seconds{job="firn", instance="n1"}', values: 1x100 0+15x6 0x372}
       - {series: 'firn_bucket_lag_seconds{job="firn", instance="n2"}', values: 0+15x480}
       - {series: 'firn_bucket_trouble{job="firn", instance="n1"}', values: 0x100 1x6 0x372}
@@ -162,6 +165,10 @@ tests:
       - {series: 'firn_sync_seconds_bucket{job="firn", instance="n1", le="+Inf"}', values: 0+100x80}
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 1x80}
       - {series: 'firn_scrub_age_seconds{job="firn", instance="n1"}', values: 1300000+15x80}
+      - {series: 'firn_group_stopped{job="firn", instance="n1", group="billing"}', values: 1x80}
+      - {series: 'firn_hold_age_seconds{job="firn", instance="n1", kind="group", name="billing"}', values: 90000+15x80}
+      - {series: 'firn_hold_age_seconds{job="firn", instance="n1", kind="group", name="mail"}', values: 1800+15x80}
+      - {series: 'firn_hold_left_seconds{job="firn", instance="n1", kind="group", name="mail"}', values: 1800-15x80}
       - {series: 'firn_schedules_late_seconds{job="firn", instance="n1"}', values: 0+15x80}
       - {series: 'firn_schedules_failed{job="firn", instance="n1"}', values: 3x40 4x40}
       - {series: 'firn_view_lag_positions{job="firn", instance="n1", view="loans"}', values: 0+10000x80}
@@ -179,6 +186,8 @@ tests:
           - {labels: '{alertname="FirnSlowSync"}', value: 1}
           - {labels: '{alertname="FirnDamaged"}', value: 1}
           - {labels: '{alertname="FirnScrubOld"}', value: 1}
+          - {labels: '{alertname="FirnHoldOld"}', value: 2}
+          - {labels: '{alertname="FirnGroupStopped"}', value: 1}
           - {labels: '{alertname="FirnSchedulesLate"}', value: 1}
           - {labels: '{alertname="FirnSchedulesFail"}', value: 1}
           - {labels: '{alertname="FirnViewLags"}', value: 2}

@@ -78,6 +78,18 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "the group {{ $labels.group }} has set events aside; firn group parked {{ $labels.group }}"}
 
+      # Long before the hold ends, also if the group has a short one.
+      - alert: FirnHoldOld
+        expr: max by (job, kind, name) (firn_hold_age_seconds > 86400 or firn_hold_age_seconds > firn_hold_left_seconds)
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "the {{ $labels.kind }} {{ $labels.name }} holds deleted or expired events, and will lose them unless it handles them; firn status says how many, and until when"}
+
+      - alert: FirnGroupStopped
+        expr: max by (job, group) (max_over_time(firn_group_stopped[2m])) > 0
+        labels: {severity: critical}
+        annotations: {summary: "the group {{ $labels.group }} has lost events, and delivers nothing; firn group show {{ $labels.group }}"}
+
       # min, because a node that lags has not seen them fire.
       - alert: FirnSchedulesLate
         expr: min by (job) (firn_schedules_late_seconds) > 60

@@ -85,8 +85,13 @@ func items() map[string][]command.Item {
 
 		"remove-snapshots": {&command.RemoveSnapshots{Actor: []byte("ann"), Stream: []byte("order-1"), Version: firn.FoldVersion{1, 2}, From: 300}},
 
-		"scavenge-salted":  {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
-		"settle-hidden":    {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
+		"scavenge-salted": {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
+		"settle-hidden":   {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
+		"scavenge-kept": {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.DeriveID(id, 1), Kept: &command.Kept{
+			Cutoff:     command.Cutoff{Position: 300, Micros: 981_166_245_000_006},
+			Categories: map[string]command.Cutoff{"cart": {Position: 77, Micros: 981_000_000_000_000}},
+			Streams:    map[string]uint64{"order-1": 0, "order-2": 200},
+		}}},
 		"scavenge-at":      {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
 		"snapshot-marks":   {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), Exact: true, Rounded: true}},
 		"snapshot-read-at": {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), ReadAt: 300}},

@@ -1,0 +1,125 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// holdOne creates a group, and deletes an event that it has yet to handle.
+func holdOne(t *testing.T, db *client.Client, g firn.Group) {
+	t.Helper()
+	if _, err := db.CreateGroup(t.Context(), g); err != nil {
+		t.Fatal(err)
+	}
+	append1(t, db, "order-1")
+	if _, err := db.Change(t.Context(), "order-1", firn.Any, firn.Delete{}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// takeOne acknowledges a group's next event, and returns its stream.
+func takeOne(t *testing.T, db *client.Client, group string) (string, error) {
+	c, err := db.Consume(t.Context(), group, 1)
+	if err != nil {
+		return "", err
+	}
+	defer c.Close()
+	for d, err := range c.Deliveries(t.Context()) {
+		if err != nil {
+			return "", err
+		}
+		return d.Event.Stream, c.Settle(t.Context(), firn.Settlement{Token: d.Token, Outcome: firn.Ack})
+	}
+	return "", nil
+}
+
+func TestPurgeLeavesHeldEvents(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, 3)
+	db := c.Dial()
+	holdOne(t, db, firn.Group{Name: "billing", Category: "order"})
+	id := firn.NewID()
+	if _, err := db.Purge(t.Context(), id, nil); !errors.Is(err, firn.ErrIncomplete) || !strings.Contains(err.Error(), "group billing (1)") {
+		t.Errorf("a purge beside a held event: %v", err)
+	}
+	for node := range 3 {
+		for {
+			status, err := db.Status(t.Context(), c.Address(node))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if h := status.Holds; len(h) == 1 && h[0].Name == "billing" && h[0].Events == 1 && h[0].Until.Sub(h[0].Since) == 7*24*time.Hour {
+				break
+			}
+			time.Sleep(20 * time.Millisecond)
+		}
+	}
+	if stream, err := takeOne(t, db, "billing"); stream != "order-1" || err != nil {
+		t.Fatalf("the group delivers %q, %v", stream, err)
+	}
+	if done, err := db.Purge(t.Context(), id, nil); err != nil || done.Scavenged.Events != 1 {
+		t.Errorf("the same purge after the event was handled: %+v, %v", done, err)
+	}
+}
+
+func TestGroupStopsWhenItsHoldEnds(t *testing.T) {
+	t.Parallel()
+	for why, hold := range map[string]time.Duration{"after a hold of 1s": time.Second, "because the disk was full": 0} {
+		t.Run(why, func(t *testing.T) {
+			t.Parallel()
+			c, disks := startWithDisks(t)
+			db := c.Dial()
+			g := firn.Group{Name: "billing", Category: "order", Hold: hold}
+			holdOne(t, db, g)
+			last := append1(t, db, "order-2")
+			waited := make(chan error, 1)
+			go func() {
+				_, err := db.WaitGroup(t.Context(), "billing", last)
+				waited <- err
+			}()
+			servertest.Agree(t, db, c.Address(0), c.Address(1), c.Address(2))
+			setDisks := func(free uint64) {
+				for i := range disks {
+					disks[i].Store(free)
+				}
+			}
+			if hold == 0 {
+				setDisks(full)
+			}
+			for removed := uint64(0); removed == 0; time.Sleep(100 * time.Millisecond) {
+				done, err := db.Scavenge(t.Context(), firn.NewID(), nil)
+				if removed = done.Events; err != nil {
+					t.Fatal(err)
+				}
+			}
+			setDisks(roomy)
+
+			wantStopped := func(what string, err error) {
+				t.Helper()
+				if lost := `1 event at position 2 (revision 0 of "order-1"), scavenged ` + why; !errors.Is(err, firn.ErrMissed) || !strings.Contains(err.Error(), lost) {
+					t.Errorf("%s: %v; want %s", what, err, lost)
+				}
+			}
+			wantStopped("a wait from before the loss", <-waited)
+			if _, err := db.UpdateGroup(t.Context(), g); err != nil {
+				t.Fatal(err)
+			}
+			_, err := takeOne(t, db, "billing")
+			wantStopped("a consumer after an update", err)
+			if _, err := db.ResumeGroup(t.Context(), "billing"); err != nil {
+				t.Fatal(err)
+			}
+			if stream, err := takeOne(t, db, "billing"); stream != "order-2" || err != nil {
+				t.Errorf("the resumed group delivers %q, %v", stream, err)
+			}
+		})
+	}
+}
