@@ -15,7 +15,7 @@ import (
 // more [firn.CaughtUp] marks. It ends with ErrUnavailable only if no node
 // answers for [Options].Timeout; waiting for the next event does not count. It
 // ends with ErrOtherHistory if the store has lost what was yielded, through a
-// restore or a rollback of its disks.
+// restore or a rollback of its disks, and with ErrProgram at an event that could not be upcast.
 //
 // Subscriptions go to the followers in turn, not to the leader: reading and
 // sending the log costs a node much more than replicating it, and the leader
@@ -77,7 +77,7 @@ type subscribing struct {
 // attempt follows the log until the connection fails. over says that the
 // subscription is finished.
 func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err error) {
-	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe), Erasures: true}
+	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe), Erasures: true, Began: s.query.Began, AcceptMissed: s.query.AcceptMissed}
 	f, err := t.begin(ctx, wire.KindSubscribe, wire.AppendBody(nil, &m))
 	if err != nil {
 		return false, err
@@ -89,6 +89,8 @@ func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err err
 	d := decoders.Get().(*decoder)
 	defer d.release()
 	s.caughtUp = false
+	// Such a subscription begins with a mark for where it is. That is no progress, and may be inside an append.
+	repeatsPlace := s.began && s.at < s.query.Began.Position
 	for {
 		deadline := t.deadline
 		if s.caughtUp {
@@ -107,6 +109,10 @@ func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err err
 		case wire.KindFaults:
 			err = d.fault(got.body)
 		case wire.KindMarks:
+			if repeatsPlace {
+				repeatsPlace = false
+				continue
+			}
 			over, err = s.marks(got.body)
 		default:
 			err = firn.Errorf(firn.ErrInternal, "the node responded to a subscription with %v", got.kind)
@@ -175,6 +181,9 @@ func (s *subscribing) marks(body []byte) (over bool, err error) {
 		if mark.Kind == firn.CaughtUp {
 			s.caughtUp = true
 		}
+		if !mark.Began.IsZero() {
+			s.query.Began = mark.Began
+		}
 		if s.passed(mark) {
 			continue
 		}
@@ -201,7 +210,7 @@ func (s *subscribing) resume() {
 	if !s.began || s.at == 0 && !s.query.CheckpointTime.IsZero() { // the caller's checkpoint is still the last
 		return
 	}
-	s.query = s.query.ResumeAfter(firn.Mark{At: s.at, History: s.history, Time: s.time})
+	s.query = s.query.ResumeAfter(firn.Mark{At: s.at, History: s.history, Time: s.time, Began: s.query.Began})
 	if s.query.Consistency.Local || s.query.Consistency.AtLeast > 0 {
 		s.query.Consistency.AtLeast = max(s.query.Consistency.AtLeast, s.at)
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -29,7 +28,7 @@ func (e *Engine) FollowWithDeleted(q firn.Query) (*Follower, error) {
 // HiddenWithDeleted is like Hidden.
 func (e *Engine) HiddenWithDeleted(events []Place) ([]bool, error) {
 	s := e.store.State()
-	return e.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, WithDeleted: true}, events)
+	return e.hiddenAsOf(s, removedAsOf(s), events)
 }
 
 // DeletedBefore returns the revision below which a stream's last delete hides all

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -35,7 +36,8 @@ type Follower struct {
 	floorTime int64         // µs; the same for times
 	revision  uint64        // the first wanted revision of stream
 
-	withDeleted bool // set by FollowWithDeleted, then only read
+	withDeleted bool  // set by FollowWithDeleted, then only read
+	owed        *owed // set by FollowOwed
 
 	// Set by FollowWithHidden, then only read.
 	withHidden bool
@@ -66,6 +68,9 @@ type Followed struct {
 	Revision uint64
 	Change   bool // it is returned because it records a change of life
 	End      bool // it is the last event of its append
+
+	// Missed ends a follower from [Engine.FollowOwed] at this event, which has no bytes.
+	Missed *firn.Error
 }
 
 // Batch is the result of one call of [Follower.Next].
@@ -159,6 +164,16 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 			return Batch{}, err
 		}
 	}
+	if f.isOwed() {
+		if b.Events, err = f.withMissed(ctx, b.Events, found, through); err != nil {
+			f.endPass()
+			return Batch{}, pebbledb.WrapDamage(err)
+		}
+		f.evaluatedBy = hidingOf(f.state)
+		if f.owed.mayMissAfter(f.state, f.at) {
+			f.evaluatedBy = hiding{} // the source has not left out what is removed
+		}
+	}
 	if !f.withHidden && f.evaluatedBy != hidingOf(f.engine.store.State()) {
 		if b.Events, err = f.StillVisible(b.Events, now); err != nil {
 			f.endPass()
@@ -185,9 +200,16 @@ func (f *Follower) beginPass(now time.Time) bool {
 	if f.until > 0 {
 		last = min(last, f.until)
 	}
+	if o := f.owed; o != nil {
+		o.inForce = o.inForce || o.wasAtHead && s.Version >= command.VersionHolds
+		o.wasAtHead = f.at >= last
+	}
 	if f.at >= last {
 		f.Rest()
 		return false
+	}
+	if began := f.BeganAfter(f.at); !began.IsZero() { // the next pass has another bound
+		last = min(last, began.Position)
 	}
 	if planted.Is(planted.HandOverLosesOne) && f.at > 0 && f.at+1 == s.Tail.First { // the first event after the sealed layers
 		f.at++
@@ -223,6 +245,11 @@ func (f *Follower) fill(ctx context.Context, now time.Time) ([]lookup.Event, err
 	}
 	f.matching = matching
 	b := lookup.Bound{Position: f.state.Progress.Head, Time: record.Micros(now), WithHidden: f.withHidden, WithDeleted: f.withDeleted}
+	if !f.BeganAfter(f.at).IsZero() {
+		b = f.owed.excused()
+	} else if f.isOwed() {
+		b.WithHidden = true
+	}
 	if f.src == nil {
 		src, err := f.past(ctx, b)
 		if err != nil {

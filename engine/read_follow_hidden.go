@@ -62,6 +62,7 @@ func (f *Follower) withGone(ctx context.Context, found []lookup.Event, after, th
 type storedSource struct {
 	stream    string
 	next, end uint64
+	remnants  *keys.Removed // of the last events, if these have no bytes
 }
 
 // removedAtOnce is how many removed events are returned for one reading of their remnants.
@@ -100,6 +101,7 @@ func (src *storedSource) Fill(ctx context.Context, l *lookup.Reader, want int) (
 // removed returns the next events, as far as they were removed from a layer.
 func (src *storedSource) removed(l *lookup.Reader, layer uint32, end uint64) (events []lookup.Event, err error) {
 	r, err := layers.ReadRemoved(l.DB, layer, src.stream)
+	src.remnants = r
 	for revision := src.next; revision < min(end, src.next+removedAtOnce) && r.Has(revision); revision++ {
 		events = append(events, lookup.Event{Stream: src.stream, Node: r.Node(revision)})
 	}

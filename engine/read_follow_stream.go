@@ -35,12 +35,13 @@ func (f *Follower) pastOfStream(l *lookup.Reader, b lookup.Bound) (source, error
 	if f.withHidden {
 		return f.stored(l)
 	}
-	st, err := l.Status(f.stream, b)
+	b.AsThen, b.WithHidden, b.WithDeleted = false, false, b.WithHidden // withMissed looks at what is removed
+	first, err := l.FirstVisible(f.stream, b)
 	if err != nil {
 		return nil, err
 	}
 	src := new(pastSource)
-	if src.src[0], err = f.between(l, f.stream, max(st.First, f.revision)); err != nil {
+	if src.src[0], err = f.between(l, f.stream, max(first, f.revision)); err != nil {
 		return nil, err
 	}
 	src.src[1], err = f.between(l, firn.LifeStream(f.stream), 0)

@@ -88,7 +88,8 @@ func (k *skipper) fetchSpans(s *lookup.State) {
 func (k *skipper) note(s *lookup.State, b lookup.Bound, passed lookup.Positions, found []lookup.Event) {
 	k.latest = max(k.latest, b.Time)
 	isPresent := b.Position == s.Progress.Head && !b.Open
-	if k.wasted == k.noted || !isPresent || !maySkip(s, b) {
+	staysHidden := isPresent || b.AsThen && b.Position >= s.LoosenedAt
+	if k.wasted == k.noted || !staysHidden || !maySkip(s, b) {
 		return
 	}
 	k.noted = k.wasted

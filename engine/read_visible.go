@@ -69,29 +69,39 @@ func hidingOf(s *lookup.State) hiding {
 const visibilityLasts = 100 * time.Millisecond
 
 // StillVisible removes from events, which are the rest of the last batch, those that
-// were hidden while the caller kept them.
+// were hidden while the caller kept them. If one of them is missed, it becomes the last.
 func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, error) {
 	s := f.engine.store.State()
-	recent := now.Sub(f.evaluatedAt).Abs() < visibilityLasts && f.evaluatedBy == hidingOf(s)
-	if recent || !s.MayHide() {
+	isRecent := f.isOwed() || now.Sub(f.evaluatedAt).Abs() < visibilityLasts // time takes nothing that is owed
+	if isRecent && f.evaluatedBy == hidingOf(s) || !s.MayHide() {
 		return events, nil
 	}
 	places := make([]Place, len(events))
 	for i := range events {
 		places[i] = Place{events[i].Stream, events[i].Revision, events[i].Position}
 	}
-	hidden, err := f.engine.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now), WithDeleted: f.withDeleted}, places)
+	hidden, err := f.engine.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now), WithDeleted: f.withDeleted || f.isOwed()}, places)
 	if err != nil {
 		return events, err
 	}
 	visible := events[:0]
 	for i := range events {
-		if err := f.engine.UpdateErased(&events[i].Stored); err != nil {
+		e := &events[i]
+		if e.Change || !hidden[i] {
+			err = f.engine.UpdateErased(&e.Stored)
+			visible = append(visible, *e)
+		} else if f.isOwed() && e.Missed == nil {
+			err = f.engine.store.WithReader(context.Background(), s, func(l *lookup.Reader) error { return f.owed.miss(l, e) })
+		}
+		if err != nil {
 			return nil, err
 		}
-		if events[i].Change || !hidden[i] {
-			visible = append(visible, events[i])
+		if e.Missed != nil {
+			return append(visible, *e), nil
 		}
+	}
+	if f.isOwed() {
+		f.evaluatedBy = hidingOf(s)
 	}
 	return visible, nil
 }

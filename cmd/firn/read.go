@@ -20,6 +20,7 @@ type readOptions struct {
 	flags.Target
 	flags.Filter
 	flags.Freshness
+	missOptions
 	from, at  string
 	limit     uint64
 	backwards bool
@@ -56,6 +57,9 @@ only events.`,
 			if o.follow {
 				return o.runFollow(c, cmd)
 			}
+			if o.missOptions != (missOptions{}) {
+				return usage("--began and --accept-missed apply only to subscriptions; add --follow, or remove them")
+			}
 			q, err := o.query(c)
 			if err != nil {
 				return err
@@ -81,6 +85,7 @@ only events.`,
 	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
 	f.BoolVar(&o.noMark, "no-mark", false, "omit the mark that ends a read by --tag, --query or --types")
 	f.BoolVarP(&o.follow, "follow", "f", false, "also print new events as they are appended, like firn subscribe, until Ctrl-C or --limit")
+	o.missOptions.add(f)
 	o.Freshness.Add(f)
 	return cmd
 }
@@ -93,7 +98,7 @@ func (o *readOptions) runFollow(c *console, cmd *cobra.Command) error {
 		}
 	}
 	subscription := subscribeOptions{
-		Target: o.Target, Filter: o.Filter, Freshness: o.Freshness, from: o.from, raw: o.raw, system: o.system, limit: o.limit,
+		Target: o.Target, Filter: o.Filter, Freshness: o.Freshness, missOptions: o.missOptions, from: o.from, raw: o.raw, system: o.system, limit: o.limit,
 	}
 	return subscription.run(c, cmd)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
@@ -21,6 +22,7 @@ type subscribeOptions struct {
 	flags.Target
 	flags.Filter
 	flags.Freshness
+	missOptions
 	from, history  string
 	checkpointTime string
 	untilCaughtUp  bool
@@ -28,6 +30,17 @@ type subscribeOptions struct {
 	raw            bool
 	system         bool
 	limit          uint64 // of events; 0: none
+}
+
+// missOptions say which removed events do not end a subscription.
+type missOptions struct {
+	began        string
+	acceptMissed bool
+}
+
+func (o *missOptions) add(f *pflag.FlagSet) {
+	f.StringVar(&o.began, "began", "", "when following, the value of began in the mark before --from, if it has one")
+	f.BoolVar(&o.acceptMissed, "accept-missed", false, "when following, continue past events that were truncated or scavenged before they were read")
 }
 
 func newSubscribeCommand(c *console) *cobra.Command {
@@ -44,7 +57,10 @@ and keeps waiting, unless --timeout is given.
 --marks also prints the subscription's progress. To resume after a mark, add 1 to its
 position and pass the result as --from @N, together with its history id as --history and
 its time as --checkpoint-time. The command then fails if a restore or a rollback of all
-disks has lost events up to the mark.`,
+disks has lost events up to the mark. If the mark has a began, pass it as --began.
+
+Events that are deleted or expire before they are read are still printed. At one that was
+truncated or scavenged, the command fails, unless --accept-missed is given.`,
 		Example: `  firn subscribe --all --from end
   firn subscribe --category order --types OrderPlaced,OrderPaid --marks
   firn subscribe order-42 --until-caught-up`,
@@ -62,6 +78,7 @@ disks has lost events up to the mark.`,
 	f.StringVar(&o.from, "from", "", "point in time to start from (default: start)")
 	f.StringVar(&o.history, "history", "", "history id that the --from position belongs to, as printed in marks; fail if the store has a different history")
 	f.StringVar(&o.checkpointTime, "checkpoint-time", "", "time of the event or mark before --from; fail if the store's event there has a different time")
+	o.missOptions.add(f)
 	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit after printing all events that were committed when the command started")
 	f.BoolVar(&o.marks, "marks", false, "also print marks for progress, for changes to a whole stream (such as a delete), and for erasures")
 	f.BoolVar(&o.raw, "raw", false, "print events as stored, without upcasting")
@@ -87,6 +104,10 @@ func (o *subscribeOptions) query(c *console) (firn.Query, error) {
 		return q, err
 	}
 	q.Raw, q.System, q.Consistency = o.raw, o.system, o.Consistency()
+	q.AcceptMissed = o.acceptMissed
+	if err := q.Began.UnmarshalText([]byte(o.began)); err != nil {
+		return q, err
+	}
 	if o.history != "" {
 		if q.History, err = firn.ParseID(o.history); err != nil {
 			return q, usage("--history %v", err)
@@ -200,6 +221,8 @@ func (s *session) followed(err error) error {
 // markNote says what has happened to a mark's stream.
 func markNote(m *firn.Mark) string {
 	switch e := m.Erased; {
+	case e == nil && m.Life == nil && !m.Began.IsZero():
+		return "began " + m.Began.String()
 	case e == nil:
 		return jsonapi.Change(m.Life)
 	case e.Subject == "":

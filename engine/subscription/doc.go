@@ -20,7 +20,7 @@
 // # Guarantees
 //
 // Events come in order of position, each once, and without leaving out any that
-// is visible when its position is reached. A later subscription can continue
+// the subscriber is owed (see [firn.Store.Subscribe]). A later subscription can continue
 // after the position of a mark, or of an event that ends its append, without
 // gap or repetition. A caught-up mark comes once everything up to the head was
 // sent. To cover everything that was committed anywhere in the cluster, the

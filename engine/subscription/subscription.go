@@ -24,10 +24,22 @@ type Options struct {
 	// When Cut is closed, Next stops waiting and returns ErrCut. nil: never.
 	Cut <-chan struct{}
 
-	WithDeleted bool // see [engine.Engine.FollowWithDeleted]
+	Shows    Shows
+	Readable func(stream string) bool // only events of these streams can be missed; default all
+	Reopened bool                     // it continues another subscription, even if its query does not resume
 
 	Closed func() // called once by Close; default nothing
 }
+
+// Shows says which hidden events a subscription returns.
+type Shows uint8
+
+// KurrentDB's clients cannot keep a beginning, and know no error for a missed event.
+const (
+	Owed        Shows = iota // see [engine.Engine.FollowOwed]
+	OnlyVisible              // see [engine.Engine.Follow]
+	AlsoDeleted              // see [engine.Engine.FollowWithDeleted]
+)
 
 // Subscription follows one query. It must be used by one goroutine at a time,
 // and must be closed.
@@ -44,6 +56,7 @@ type Subscription struct {
 	decoder   record.Decoder
 	sent      firn.Position // the subscriber knows that everything up to here was sent
 	pace      pace
+	started   bool // Next was called
 	caughtUp  bool
 	announced bool  // the last step had More
 	ended     error // returned after the remaining events
@@ -68,6 +81,9 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 	if o.Closed == nil {
 		o.Closed = func() {}
 	}
+	if o.Readable == nil {
+		o.Readable = func(string) bool { return true }
+	}
 	if o.Distance == 0 {
 		o.Distance = 65_536
 	}
@@ -82,12 +98,16 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 	if err := e.CheckCheckpoint(&q); err != nil {
 		return nil, err
 	}
-	follow := e.Follow
-	if o.WithDeleted {
-		follow = e.FollowWithDeleted
-	}
 	var err error
-	if s.f, err = follow(q); err != nil {
+	switch o.Shows {
+	case Owed:
+		s.f, err = e.FollowOwed(q, !q.Resumes() && !o.Reopened, o.Now(), o.Readable)
+	case OnlyVisible:
+		s.f, err = e.Follow(q)
+	case AlsoDeleted:
+		s.f, err = e.FollowWithDeleted(q)
+	}
+	if err != nil {
 		return nil, err
 	}
 	s.sent = s.f.At()
@@ -108,11 +128,20 @@ func CheckHistory(e *engine.Engine, noted firn.ID) error {
 // return, ctx ends, or the engine is closed.
 func (s *Subscription) Next(ctx context.Context) (Step, error) {
 	step, err := s.next(ctx)
-	s.announced = step.More
+	s.started, s.announced = true, step.More
+	if step.Mark != nil {
+		step.Mark.Began = s.BeganAfter(step.Mark.At)
+	}
 	return step, err
 }
 
+// BeganAfter returns the beginning that belongs to a checkpoint at a position; see [firn.Mark].Began.
+func (s *Subscription) BeganAfter(p firn.Position) firn.Beginning { return s.f.BeganAfter(p) }
+
 func (s *Subscription) next(ctx context.Context) (Step, error) {
+	if !s.started && !s.BeganAfter(s.sent).IsZero() { // the subscriber needs it before it can resume after an event
+		return s.progress(&firn.Mark{Kind: firn.Checkpoint, At: s.sent, History: s.history})
+	}
 	for {
 		if len(s.left) > 0 {
 			var err error
@@ -143,17 +172,21 @@ func (s *Subscription) next(ctx context.Context) (Step, error) {
 		if err != nil {
 			return Step{}, err
 		}
-		if mark == nil {
-			continue
+		if mark != nil {
+			return s.progress(mark)
 		}
-		if mark.At > 0 {
-			if mark.Time, err = s.e.TimeAt(mark.At); err != nil {
-				return Step{}, err
-			}
-		}
-		s.tell(mark.At)
-		return Step{Mark: mark, More: s.more()}, nil
 	}
+}
+
+// progress returns the step for a checkpoint or a caught-up mark.
+func (s *Subscription) progress(mark *firn.Mark) (_ Step, err error) {
+	if mark.At > 0 {
+		if mark.Time, err = s.e.TimeAt(mark.At); err != nil {
+			return Step{}, err
+		}
+	}
+	s.tell(mark.At)
+	return Step{Mark: mark, More: s.more()}, nil
 }
 
 // tell records up to where the subscriber knows its position.
@@ -173,6 +206,10 @@ func (s *Subscription) step() (Step, error) {
 	for len(s.left) > 0 {
 		e := &s.left[0]
 		s.left = s.left[1:]
+		if e.Missed != nil {
+			s.left, s.ended = nil, e.Missed
+			break
+		}
 		if !e.Change {
 			s.events = append(s.events, e.Stored)
 			if e.End {

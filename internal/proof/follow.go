@@ -42,7 +42,7 @@ func (d Directory) Follow(ctx context.Context, db firn.Store, o SealOptions, sea
 // news: a node records the sealer's reads, so each seal would cause the next. It is sealed with
 // whatever comes after it.
 func awaitNews(ctx context.Context, db firn.Store, after firn.Position) error {
-	q := firn.Query{All: true, System: true, Raw: true, From: firn.PositionPoint(after + 1)}
+	q := firn.Query{All: true, System: true, Raw: true, AcceptMissed: true, From: firn.PositionPoint(after + 1)}
 	return eachOf(db.Subscribe(ctx, q), func(m *firn.Message) error {
 		if m.Mark != nil && m.Mark.At <= after {
 			return nil

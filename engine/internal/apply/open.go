@@ -57,6 +57,7 @@ func Open(s *store.Local, o Options) (a *Applier, ahead bool, err error) {
 	if err := a.loadLives(); err != nil {
 		return nil, false, err
 	}
+	a.loosenedAt = a.progress.Head
 	a.publish()
 	return a, ahead, nil
 }

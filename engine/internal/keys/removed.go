@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Removed is what the store keeps of a stream's events that were removed from a
@@ -17,18 +18,22 @@ import (
 //     still be resolved;
 //   - before command.VersionNoDigests their digests; since then these are zero;
 //   - the hashes of their ids, if the window covered the layer at that time, so
-//     that a repeated append is still recognised.
+//     that a repeated append is still recognised;
+//   - since command.VersionHolds their types, so that a subscription to other types has
+//     missed nothing.
 //
 // The value of r:
 //
 //	version  1
-//	flags    1 byte: 1 hashes are kept · 2 digests are not
+//	flags    1 byte: 1 hashes are kept · 2 digests are not · 4 types are kept
 //	first    uvarint, the first one's revision
 //	bytes    uvarint, of their records
 //	events   uvarint count, then each: uvarint position less the one before, uvarint
 //	         time less the one before (of the first: less 0)
 //	digests  16 bytes each, unless flagged
 //	hashes   8 bytes each, of stream and id, if flagged
+//	types    if flagged: uvarint count, then each: uvarint length, bytes; then for each event
+//	         the uvarint place of its type among them
 //	crc      4 bytes, CRC32C of the key and all of the above
 type Removed struct {
 	First  uint64
@@ -41,11 +46,13 @@ type RemovedEvent struct {
 	Position firn.Position
 	Time     int64
 	Digest   record.Digest
+	Type     string // as stored; "": not known
 }
 
 const (
 	removedHashes    = 1
 	removedNoDigests = 2
+	removedTypes     = 4
 )
 
 // HasDigests reports whether the digest of any event is kept.
@@ -82,6 +89,9 @@ func (r *Removed) Append(dst, key []byte) []byte {
 	if !r.HasDigests() {
 		flags |= removedNoDigests
 	}
+	if slices.ContainsFunc(r.Events, func(e RemovedEvent) bool { return e.Type != "" }) {
+		flags |= removedTypes
+	}
 	dst = binary.AppendUvarint(append(dst, ValueVersion, flags), r.First)
 	dst = binary.AppendUvarint(dst, r.Bytes)
 	dst = binary.AppendUvarint(dst, uint64(len(r.Events)))
@@ -99,7 +109,37 @@ func (r *Removed) Append(dst, key []byte) []byte {
 	for _, hash := range r.Hashes {
 		dst = binary.BigEndian.AppendUint64(dst, hash)
 	}
+	if flags&removedTypes != 0 {
+		dst = r.appendTypes(dst)
+	}
 	return binary.BigEndian.AppendUint32(dst, removedSum(key, dst[start:]))
+}
+
+func (r *Removed) appendTypes(dst []byte) []byte {
+	var names, events []byte
+	places := map[string]uint64{}
+	for _, e := range r.Events {
+		if _, known := places[e.Type]; !known {
+			places[e.Type], names = uint64(len(places)), codec.AppendBytes(names, e.Type)
+		}
+		events = binary.AppendUvarint(events, places[e.Type])
+	}
+	return append(append(binary.AppendUvarint(dst, uint64(len(places))), names...), events...)
+}
+
+func (r *Removed) readTypes(from *codec.Reader) {
+	names := make([]string, from.Count())
+	for i := range names {
+		names[i] = string(from.Bytes())
+	}
+	for i := range r.Events {
+		place := from.Uvarint()
+		if place >= uint64(len(names)) {
+			from.Fail("types")
+			return
+		}
+		r.Events[i].Type = names[place]
+	}
 }
 
 func removedSum(key, value []byte) uint32 {
@@ -113,7 +153,7 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 	}
 	r := ReadValue(value[:body])
 	flags := r.Byte()
-	if flags&^(removedHashes|removedNoDigests) != 0 {
+	if flags&^(removedHashes|removedNoDigests|removedTypes) != 0 {
 		r.Fail("flags")
 	}
 	g := &Removed{First: r.Uvarint(), Bytes: r.Uvarint()}
@@ -137,6 +177,9 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 		for i := range g.Hashes {
 			g.Hashes[i] = r.Uint64()
 		}
+	}
+	if flags&removedTypes != 0 {
+		g.readTypes(&r)
 	}
 	if !r.Done() || len(g.Events) == 0 {
 		return nil, DamagedValue(key, value)

@@ -19,7 +19,7 @@ type Bound struct {
 	WithDeleted bool // deletes and limits hide nothing until a scavenge
 
 	// AsThen asks what was hidden at the bound: later truncations, tombstones and scavenges do not count.
-	// It is only for a Horizon. A read with it would meet events that are removed.
+	// A source with it returns events that are removed since, unless they are swept.
 	AsThen bool
 }
 

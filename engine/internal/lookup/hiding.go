@@ -36,7 +36,11 @@ func (l *Reader) categoryHorizon(category string, b Bound) (h Horizon, byCount b
 	if !keys.Removable(category + "-") {
 		return h, byCount, nil
 	}
-	for _, s := range l.State.Scavenges {
+	scavenges := l.State.Scavenges
+	if b.AsThen {
+		scavenges = l.State.ScavengesThrough(b.Position)
+	}
+	for _, s := range scavenges {
 		limits, err := l.categoryLimits(category, s.Position)
 		if err != nil {
 			return h, false, err

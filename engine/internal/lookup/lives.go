@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -17,7 +18,8 @@ import (
 // Apply adds a key before it is committed, and nothing is taken out. So one summary serves every
 // State of an open store, and every bound.
 type Lives struct {
-	changed nameFilter // the names that have an s key
+	changed   nameFilter    // the names that have an s key
+	removedAt atomic.Uint64 // see RemovedAt
 
 	mu         sync.RWMutex
 	categories map[string]*categoryLives // those with limits, or with a stream that had its own max age
@@ -63,6 +65,11 @@ func (v *Lives) Add(name string, life *keys.Life) {
 		return
 	}
 	v.changed.add(name)
+	if life.Truncated > life.Next { // it hides events that are yet to come
+		v.removedAt.Store(uint64(keys.MaxPosition))
+	} else if removedBelow(life) > 0 {
+		v.removedAt.Store(max(v.removedAt.Load(), uint64(life.Position)))
+	}
 	category, isCategory := strings.CutPrefix(name, keys.CategoryLimit)
 	if !isCategory {
 		if category = firn.Category(name); category == "" || life.MaxAge == 0 {
@@ -107,6 +114,14 @@ func (v *Lives) addOwnAge(c *categoryLives, stream string, age uint64) {
 
 // MayHave reports whether a stream may have a state of life.
 func (v *Lives) MayHave(stream string) bool { return v == nil || v.changed.mayHave(stream) }
+
+// RemovedAt returns a position after which there is no truncation or tombstone, and no event that one hides.
+func (v *Lives) RemovedAt() firn.Position {
+	if v == nil {
+		return keys.MaxPosition
+	}
+	return firn.Position(v.removedAt.Load())
+}
 
 // newestLimits returns the newest limits of a category, or nil if it never had any.
 func (v *Lives) newestLimits(category string) (limits *keys.Life, known bool) {

@@ -41,8 +41,8 @@ type State struct {
 	Lives *Lives
 	Facts *Facts
 
-	// LoosenedAt is the position of the last change of limits that may have brought events back, since
-	// the store was opened. From there on, a hidden event is also hidden as of every later bound.
+	// LoosenedAt is the position of the last change of limits that may have brought events back, or else
+	// the head when the store was opened. From there on, a hidden event is also hidden as of every later bound.
 	LoosenedAt firn.Position
 
 	StateHits, StateMisses uint64 // of the applier's cache of stream states

@@ -11,7 +11,7 @@ import (
 )
 
 // removal is the edit that removes events from a local layer. They are always the oldest of their
-// stream, and leave remnants: their positions and times.
+// stream, and leave remnants: their positions, times and types.
 type removal struct {
 	*change
 	streams []removedRun
@@ -46,7 +46,11 @@ func (m *removal) add(stream string, revision uint64, stored []byte) error {
 	if err != nil {
 		return keys.DamagedRecord(&n, stream, err)
 	}
-	remnants.Events = append(remnants.Events, keys.RemovedEvent{Position: n.Position, Time: n.Time, Digest: n.Digest})
+	removed := keys.RemovedEvent{Position: n.Position, Time: n.Time, Digest: n.Digest}
+	if m.reader.State.Version >= command.VersionHolds {
+		removed.Type = string(d.Type)
+	}
+	remnants.Events = append(remnants.Events, removed)
 	remnants.Bytes += uint64(len(stored))
 	if remnants.Hashes != nil {
 		var hash uint64

@@ -185,6 +185,8 @@ type FollowPage struct {
 	History  firn.ID        `json:"history"`   // The history id. Store it with a checkpoint, and send it with `from`
 	// The time of the event before `next`, if there is one. Store it with a checkpoint, and send it as `checkpoint-time`
 	CheckpointTime time.Time `json:"checkpoint_time,omitzero"`
+	// Present during the first catch-up. Store it with a checkpoint, and send it as `began`
+	Began string `json:"began,omitzero"`
 	// With `tag`, `query` or `types`: the position for an append condition. Use the last page's value
 	After *firn.Position `json:"after,omitzero"`
 }

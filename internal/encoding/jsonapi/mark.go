@@ -20,6 +20,9 @@ func AddMark(o *jsonline.Object, m *firn.Mark) {
 	if !m.Time.IsZero() {
 		o.Time("time", m.Time)
 	}
+	if !m.Began.IsZero() {
+		o.String("began", m.Began.String())
+	}
 }
 
 func addChange(o *jsonline.Object, m *firn.Mark) {

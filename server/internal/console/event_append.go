@@ -31,16 +31,20 @@ func (v *visit) sameAppend(e *jsonapi.Event) sameAppend {
 		if start.Position <= read || !start.Time.Equal(e.Time) {
 			continue
 		}
-		found, err := getOptional[jsonapi.FollowPage](v, "/v1/follow", local, params{"from": firn.PositionPoint(start.Position), "limit": 1, "wait": "0s"})
-		if err != nil || len(found.Events) == 0 {
+		from := params{"from": firn.PositionPoint(start.Position)}
+		whole, err := getOptional[jsonapi.FollowPage](v, "/v1/follow", local, from, params{"limit": 1, "wait": "0s", "raw": true, "accept-missed": true})
+		if err != nil || len(whole.Events) == 0 {
 			return sameAppend{Unchecked: err}
 		}
-		if i := slices.IndexFunc(found.Events, func(other jsonapi.Event) bool { return other.Position == e.Position }); i >= 0 {
-			end := min(len(found.Events), i+1+relatedEventsShown)
-			mayBeginEarlier := before.More || i == relatedEventsShown
-			return sameAppend{Events: slices.Delete(found.Events[:end], i, i+1), More: mayBeginEarlier || end < len(found.Events)}
+		if read = whole.Events[len(whole.Events)-1].Position; read < e.Position {
+			continue
 		}
-		read = found.Events[len(found.Events)-1].Position
+		last := min(read, e.Position+relatedEventsShown)
+		found, err := v.events(local, from, params{"limit": int(last-start.Position) + 1}) // upcast, and without deleted events
+		isCut := last < read || found.More && found.Events[len(found.Events)-1].Position < last
+		isOther := func(other jsonapi.Event) bool { return other.Position == e.Position || other.Position > last }
+		mayBeginEarlier := before.More || e.Position-start.Position == relatedEventsShown
+		return sameAppend{Events: slices.DeleteFunc(found.Events, isOther), More: mayBeginEarlier || isCut, Unchecked: err}
 	}
 	return sameAppend{}
 }

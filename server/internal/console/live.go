@@ -89,9 +89,9 @@ func (l *liveView) await(v *visit, selection params) (arrived []firn.Position, e
 		if left <= 0 {
 			break
 		}
-		found, err := get[jsonapi.FollowPage](v, "/v1/follow", selection, params{"from": "@" + next, "wait": left})
+		found, err := get[jsonapi.FollowPage](v, "/v1/follow", selection, params{"from": "@" + next, "wait": left, "accept-missed": true})
 		if err != nil || len(found.Events) == 0 {
-			return nil, err
+			return nil, ignore(err, firn.ErrProgram) // the page shows an event that could not be upcast
 		}
 		for _, e := range found.Events {
 			if time.Now().After(end) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/engine/subscription"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 	"github.com/firndb/firn/server/internal/service"
@@ -43,11 +44,11 @@ func (r *reader) subscribe(ctx context.Context) error {
 	if s.correlation != "" {
 		q.From = firn.PositionPoint(s.head + 1) // see sendCorrelated
 	}
-	follow := s.door.guard.Follow
+	shows := subscription.OnlyVisible
 	if s.showsDeleted() {
-		follow = s.door.guard.FollowWithDeleted
+		shows = subscription.AlsoDeleted
 	}
-	following, err := follow(ctx, q)
+	following, err := s.door.guard.FollowShowing(ctx, q, shows)
 	if err != nil {
 		return err
 	}

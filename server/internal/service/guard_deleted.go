@@ -20,11 +20,6 @@ func (g Guard) RecordsWithDeleted(ctx context.Context, q firn.Query) iter.Seq2[r
 	return readVisible(ctx, g, q, read, principal.seesRecord)
 }
 
-// FollowWithDeleted is like Follow, for a query of all streams.
-func (g Guard) FollowWithDeleted(ctx context.Context, q firn.Query) (Subscription, error) {
-	return g.follow(ctx, q, true)
-}
-
 // ConsumeWithDeleted is like Consume, and also joins the groups that
 // [Options.GroupWithDeleted] selects.
 func (g Guard) ConsumeWithDeleted(ctx context.Context, name string, inFlight uint32) (GroupConsumer, error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/engine/subscription"
 	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/server/internal/security"
 )
@@ -117,10 +118,11 @@ func readVisible[T any](ctx context.Context, g Guard, q firn.Query, read func(co
 // Follow is [Service.Follow]. The subscription ends with an error when the
 // rights of the caller change.
 func (g Guard) Follow(ctx context.Context, q firn.Query) (Subscription, error) {
-	return g.follow(ctx, q, false)
+	return g.FollowShowing(ctx, q, subscription.Owed)
 }
 
-func (g Guard) follow(ctx context.Context, q firn.Query, withDeleted bool) (Subscription, error) {
+// FollowShowing is like Follow, with other rules for hidden events.
+func (g Guard) FollowShowing(ctx context.Context, q firn.Query, shows subscription.Shows) (Subscription, error) {
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
@@ -133,7 +135,7 @@ func (g Guard) follow(ctx context.Context, q firn.Query, withDeleted bool) (Subs
 		return nil, err
 	}
 	w := g.s.Callers.watch(who, nil)
-	f, err := g.s.follow(ctx, q, asked, w, withDeleted)
+	f, err := g.s.follow(ctx, q, asked, w, shows)
 	if err != nil {
 		g.s.Callers.unwatch(w)
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -38,19 +39,20 @@ type Following struct {
 	*subscription.Subscription
 
 	// Set by Follow, then only read.
-	service     *Service
-	engine      *engine.Engine
-	q           firn.Query // restricted to what the caller may see
-	watch       *watch     // nil: there is no caller to check
-	withDeleted bool
-	current     context.Context // ends with an outage of the node; see [Replica.currentFor]
-	unhook      func() bool     // of watch from current
+	service *Service
+	engine  *engine.Engine
+	q       firn.Query // restricted to what the caller may see
+	watch   *watch     // nil: there is no caller to check
+	shows   subscription.Shows
+	current context.Context // ends with an outage of the node; see [Replica.currentFor]
+	unhook  func() bool     // of watch from current
 
 	p          shaper
 	again      bool          // events must be filtered after upcasting
 	passed     firn.Position // the subscriber knows that everything up to here was sent; 0: nothing yet
 	passedTime time.Time     // of the event at passed
 	last       firn.Position // of the last event that was sent
+	fault      error         // ends the subscription after the last step
 	events     []record.Stored
 	visible    []record.Stored
 }
@@ -64,12 +66,12 @@ func (s *Service) Follow(ctx context.Context, q firn.Query) (*Following, error) 
 	if err := s.checkCurrent(q.Consistency); err != nil {
 		return nil, err
 	}
-	return s.follow(ctx, q, q.Consistency, nil, false)
+	return s.follow(ctx, q, q.Consistency, nil, subscription.Owed)
 }
 
 // follow takes the consistency that the caller has asked for. That of q is local if it was
 // reached before.
-func (s *Service) follow(ctx context.Context, q firn.Query, asked firn.Consistency, w *watch, withDeleted bool) (*Following, error) {
+func (s *Service) follow(ctx context.Context, q firn.Query, asked firn.Consistency, w *watch, shows subscription.Shows) (*Following, error) {
 	if planted.Is(planted.LagsCaughtUp) { // a replica's own end counts as the end
 		q.Consistency = firn.Consistency{Local: true}
 	}
@@ -77,7 +79,7 @@ func (s *Service) follow(ctx context.Context, q firn.Query, asked firn.Consisten
 	if err != nil {
 		return nil, err
 	}
-	f := &Following{service: s, engine: r.Engine, q: q, watch: w, withDeleted: withDeleted, current: r.currentFor(asked)}
+	f := &Following{service: s, engine: r.Engine, q: q, watch: w, shows: shows, current: r.currentFor(asked)}
 	err = f.open()
 	if (q.Consistency.Local || q.Consistency.AtLeast > 0) && errors.Is(err, firn.ErrOtherHistory) && subscription.CheckHistory(r.Engine, q.History) == nil {
 		// What was noted may be ahead of this node only, and not of the cluster.
@@ -107,11 +109,16 @@ func (f *Following) open() error {
 		asked.From, asked.CheckpointTime = firn.PositionPoint(f.passed+1), f.passedTime
 	}
 	f.again = again
+	isReopened := f.Subscription != nil
+	if isReopened {
+		asked.Began = f.BeganAfter(0)
+	}
 	f.close()
 	open := &f.service.subscriptions
-	o := subscription.Options{Now: f.service.options.Now, WithDeleted: f.withDeleted, Cut: f.current.Done(), Closed: func() { open.Add(-1) }}
+	o := subscription.Options{Now: f.service.options.Now, Shows: f.shows, Reopened: isReopened, Cut: f.current.Done(), Closed: func() { open.Add(-1) }}
 	if f.watch != nil {
 		o.Cut = f.watch.gone
+		o.Readable = func(stream string) bool { return f.watch.who.Covers(firn.RightRead, stream) }
 	}
 	s, err := subscription.Open(f.engine, asked, o)
 	if err != nil {
@@ -144,22 +151,36 @@ func (f *Following) close() {
 // Next is like that of the subscription. If upcasters change, it uses the new
 // ones from then on. It returns nothing that the caller may no longer see.
 func (f *Following) Next(ctx context.Context) (subscription.Step, error) {
-	for {
+	for f.fault == nil {
 		step, err := f.next(ctx)
 		if f.watch == nil {
 			if f.current.Err() != nil {
 				return subscription.Step{}, context.Cause(f.current)
 			}
-			return step, err
-		}
-		if cut := f.watch.ended(); cut != nil {
+		} else if cut := f.watch.ended(); cut != nil {
 			return subscription.Step{}, f.service.Guard().refused(f.watch.who, cut)
+		} else {
+			f.hide(&step)
 		}
-		f.hide(&step)
+		f.endAtFault(&step)
 		if err != nil || len(step.Events) > 0 || step.Mark != nil || !step.More {
 			return step, err
 		}
 	}
+	return subscription.Step{}, f.fault
+}
+
+// endAtFault ends a step, and the subscription, before an event that could not be upcast.
+func (f *Following) endAtFault(step *subscription.Step) {
+	i := slices.IndexFunc(step.Events, func(e record.Stored) bool { return e.Fault != nil })
+	if i < 0 {
+		return
+	}
+	e := &step.Events[i]
+	fault := firn.Errorf(e.Fault.Kind, "the subscription stops before the event at position %d of stream %q, which could not be upcast: %s; "+
+		"correct the upcaster and resume, or subscribe to raw events", e.Position, e.Stream, e.Fault.Message)
+	fault.Stream, fault.Positions = e.Stream, []firn.Position{e.Position}
+	f.fault, *step = fault, subscription.Step{Events: step.Events[:i], More: true}
 }
 
 // HideErasure replaces an erasure's mark by a checkpoint, for a client that may not know it.
@@ -170,7 +191,7 @@ func HideErasure(step *Step) {
 }
 
 func checkpointAt(m *firn.Mark) *firn.Mark {
-	return &firn.Mark{Kind: firn.Checkpoint, At: m.At, History: m.History, Time: m.Time}
+	return &firn.Mark{Kind: firn.Checkpoint, At: m.At, History: m.History, Time: m.Time, Began: m.Began}
 }
 
 // hide takes out of a step what the caller may not see.
@@ -191,7 +212,7 @@ func (f *Following) hide(step *subscription.Step) {
 	// Without a mark, the subscriber would not learn that the append of its last event is
 	// complete, or that it has made progress.
 	if len(f.visible) < len(step.Events) && step.Mark == nil && f.passed == f.last {
-		step.Mark = &firn.Mark{Kind: firn.Checkpoint, At: f.passed, History: f.History(), Time: f.passedTime}
+		step.Mark = &firn.Mark{Kind: firn.Checkpoint, At: f.passed, History: f.History(), Time: f.passedTime, Began: f.BeganAfter(f.passed)}
 	}
 	step.Events = f.visible
 }
@@ -214,6 +235,9 @@ func (f *Following) next(ctx context.Context) (subscription.Step, error) {
 		}
 		for len(step.Events) > 0 && step.Events[0].Position <= f.last {
 			step.Events = step.Events[1:] // already sent, before the subscription was opened again
+		}
+		if step.Mark != nil && step.Mark.At < f.last {
+			step.Mark = nil // likewise
 		}
 		if !f.q.Raw && f.p.sh.any {
 			if err := f.show(ctx, &step); err != nil {

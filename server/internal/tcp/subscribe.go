@@ -15,6 +15,7 @@ const followBytes = 64 << 10
 // subscribe answers Subscribe: with Events and Marks as far as the credit
 // allows, until the client cancels or the node stops.
 func (j job) subscribe(m *wire.Subscribe) (wire.Message, error) {
+	m.Query.Began, m.Query.AcceptMissed = m.Began, m.AcceptMissed
 	if err := m.Query.CheckSubscribe(); err != nil {
 		return nil, err
 	}

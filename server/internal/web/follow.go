@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -21,18 +22,15 @@ const slow = 100 * time.Millisecond
 func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, payloads jsonapi.Payloads, timeout time.Duration) error {
 	id := r.Header.Get("Last-Event-ID")
 	if id != "" {
-		seen, history, err := parseMessageID(id)
+		seen, err := parseMessageID(id)
 		if err != nil {
 			return err
 		}
-		from := firn.PositionPoint(seen + 1)
+		from := firn.PositionPoint(seen.At + 1)
 		if !q.From.IsZero() && q.From != from {
 			q.CheckpointTime = time.Time{} // EventSource repeats its first URL, whose time is of an earlier event
 		}
-		q.From = from
-		if !history.IsZero() {
-			q.History = history
-		}
+		q.From, q.History, q.Began = from, cmp.Or(seen.History, q.History), cmp.Or(seen.Began, q.Began)
 	}
 	if err := q.CheckSubscribe(); err != nil {
 		return err
@@ -46,7 +44,7 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, p
 	}
 	out := newMessages(a, d.o.StallTimeout, d.o.Heartbeat)
 	defer out.stop()
-	out.resumed, out.payloads = id != "", payloads
+	out.resumed, out.payloads, out.began = id != "", payloads, q.Began
 	s, err := d.guard.Follow(ctx, q)
 	if err != nil {
 		return out.failed(inTime(cause(ctx, err), timeout))
@@ -54,10 +52,13 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, p
 	defer s.Close()
 	d.metrics.Following(1)
 	defer d.metrics.Following(-1)
-	for {
+	for isFirst := true; ; isFirst = false {
 		step, err := s.Next(ctx)
 		if err != nil {
 			return out.failed(inTime(cause(ctx, err), timeout))
+		}
+		if isFirst && out.resumed && step.Mark != nil && !step.Mark.Began.IsZero() {
+			continue // after this repetition of its id, EventSource could not be stopped by a status
 		}
 		began() // until here, an error can have its own status
 		if !erasures {
@@ -79,6 +80,9 @@ func (m *messages) step(s *service.Step, history firn.ID) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.history = history
+	if s.Mark != nil {
+		m.began = cmp.Or(s.Mark.Began, m.began)
+	}
 	for i := range s.Events {
 		e, err := m.decoder.Stored(&s.Events[i])
 		if err != nil {

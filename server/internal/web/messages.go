@@ -32,7 +32,8 @@ type messages struct {
 	// Guarded by mu, which is also held while a message is written to the client.
 	// Only the heartbeat's timer competes for it.
 	mu      sync.Mutex
-	history firn.ID // of the positions
+	history firn.ID        // of the positions
+	began   firn.Beginning // of the subscription
 	decoder record.Decoder
 	buf     []byte
 	heart   *time.Timer
@@ -71,7 +72,7 @@ func (m *messages) message(kind string, at firn.Position, data []byte) error {
 		m.buf = append(append(append(m.buf, "event: "...), kind...), '\n')
 	}
 	if at != 0 {
-		m.buf = append(appendMessageID(append(m.buf, "id: "...), at, m.history), '\n')
+		m.buf = append(appendMessageID(append(m.buf, "id: "...), at, m.history, m.began), '\n')
 	}
 	m.buf = append(append(append(m.buf, "data: "...), data...), '\n', '\n')
 	if len(m.buf) < linesBytes {

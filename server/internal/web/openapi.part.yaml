@@ -257,6 +257,8 @@ paths:
         - $ref: parameters/base64
         - $ref: parameters/system
         - $ref: parameters/erasures
+        - $ref: parameters/began
+        - $ref: parameters/accept-missed
         - $ref: parameters/local
         - $ref: parameters/wait-for
         - $ref: parameters/timeout
@@ -310,6 +312,8 @@ paths:
         - $ref: parameters/base64
         - $ref: parameters/system
         - $ref: parameters/erasures
+        - $ref: parameters/began
+        - $ref: parameters/accept-missed
         - $ref: parameters/local
         - $ref: parameters/wait-for
         - $ref: parameters/timeout
@@ -531,6 +535,17 @@ components:
       in: query
       allowEmptyValue: true
       description: While following, also report when events in a followed stream are erased.
+      schema: {type: boolean, default: false}
+    began:
+      name: began
+      in: query
+      description: While following, the `began` that came with the checkpoint. Events that were hidden at that point are neither sent nor missed.
+      schema: {type: string}
+    accept-missed:
+      name: accept-missed
+      in: query
+      allowEmptyValue: true
+      description: While following, continue past events that were truncated or scavenged before they were read. Otherwise the response is 410.
       schema: {type: boolean, default: false}
     system:
       name: system

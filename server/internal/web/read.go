@@ -31,12 +31,14 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	if err != nil {
 		return err
 	}
-	p := query.Of(r, d.guard.Now(), "from", "history", "checkpoint-time", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "base64", "system", "erasures", "local", "wait-for", "timeout")
+	p := query.Of(r, d.guard.Now(), "from", "history", "checkpoint-time", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "base64", "system", "erasures", "began", "accept-missed", "local", "wait-for", "timeout")
 	p.Selection(&q)
 	q.Limit = p.Number("limit")
 	timeout, erasures, payloads := p.Timeout(), p.Flag("erasures"), p.Payloads()
-	if erasures && form != sse {
-		p.Fail("the parameter erasures applies only to subscriptions; send Accept: text/event-stream, or omit it")
+	for name, isSet := range map[string]bool{"erasures": erasures, "began": !q.Began.IsZero(), "accept-missed": q.AcceptMissed} {
+		if isSet && form != sse {
+			p.Fail("the parameter %s applies only to subscriptions; send Accept: text/event-stream, or omit it", name)
+		}
 	}
 	if p.Err != nil {
 		return p.Err

@@ -99,7 +99,7 @@ func (m sqlMessage) Encode(result *firn.SQLResult) ([]byte, error) {
 	}
 	var message []byte
 	if result.Position != 0 {
-		message = append(appendMessageID([]byte("id: "), result.Position, firn.ID{}), '\n')
+		message = append(appendMessageID([]byte("id: "), result.Position, firn.ID{}, firn.Beginning{}), '\n')
 	}
 	return append(jsonapi.AppendTimedSQLResult(append(message, "data: "...), result, at), '\n', '\n'), nil
 }

@@ -168,6 +168,10 @@ func (p *Params) Selection(q *firn.Query) {
 	q.From, q.Bound = p.Point("from", q.Stream != ""), p.Point("at", q.Stream != "")
 	q.Backwards = p.Flag("backwards")
 	q.History, q.CheckpointTime = p.ID("history"), p.Time("checkpoint-time")
+	q.AcceptMissed = p.Flag("accept-missed")
+	if err := q.Began.UnmarshalText([]byte(p.Text("began"))); err != nil && p.Err == nil {
+		p.Err = err
+	}
 	q.Types, q.TypePrefixes, q.StreamPrefixes = p.List("types"), p.Values["type-prefix"], p.Values["stream-prefix"]
 	q.Match = p.Match()
 	q.Raw, q.System = p.Flag("raw"), p.Flag("system")

@@ -2,6 +2,7 @@ package rest
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/firndb/firn"
@@ -18,12 +19,21 @@ type poll struct {
 	lastAppend firn.Position // where the append of the last event ends
 	changes    []jsonapi.StreamChange
 	next       firn.Point
+	began      firn.Beginning
+
+	// The page before the append of the last event.
+	whole struct {
+		items, bytes int
+		next         firn.Point
+	}
 }
 
 // Wait for events (long poll).
 //
 // Returns as soon as there are events, or returns an empty page after `wait`. A page holds whole appends, so
 // it can exceed `limit`. With `from=end`, it returns immediately, with the `next` value to continue from.
+// A request that continues gets the events that were deleted or expired meanwhile. At one that was truncated or
+// scavenged, it fails with `missed`.
 //
 //   - stream: Only this stream
 //   - category: Only the streams of this category
@@ -53,6 +63,9 @@ func followEvents(ctx context.Context, c *Call) (*jsonapi.FollowPage, error) {
 	}
 	members := map[string]any{"changes": p.changes, "next": p.next.String(), "caught_up": caughtUp, "history": s.History()}
 	addCheckpointTime(members, mark.Time)
+	if mark.At < p.began.Position {
+		members["began"] = p.began
+	}
 	return nil, p.end(c.withMark(&q, mark, members))
 }
 
@@ -73,12 +86,14 @@ func (p *poll) collect(ctx context.Context, s service.Subscription, wait time.Du
 			if limit.Err() != nil && ctx.Err() == nil {
 				return true, nil
 			}
-			return false, err
+			return false, p.endBefore(err)
 		}
 		if full, err := p.add(step.Events); full || err != nil {
 			return false, err
 		}
-		if m := step.Mark; m != nil {
+		if m := step.Mark; m != nil && p.began.IsZero() && !m.Began.IsZero() {
+			p.began = m.Began // the first mark is no progress
+		} else if m != nil {
 			p.next, live = after(m.At), live || m.Kind == firn.CaughtUp
 			if m.Kind == firn.LifeMark {
 				p.changes = append(p.changes, jsonapi.StreamChange{Stream: m.Stream, Change: jsonapi.Change(m.Life), Position: m.At, Time: m.Time})
@@ -94,11 +109,31 @@ func (p *poll) collect(ctx context.Context, s service.Subscription, wait time.Du
 	}
 }
 
+// endBefore returns an error, unless that is about one event and the page has earlier appends. The
+// next request then gets the error.
+func (p *poll) endBefore(err error) error {
+	e, _ := errors.AsType[*firn.Error](err)
+	if e == nil || e.Kind != firn.ErrMissed && e.Kind != firn.ErrProgram || len(e.Positions) == 0 {
+		return err
+	}
+	if e.Positions[0] <= p.lastAppend {
+		p.items, p.next = p.whole.items, p.whole.next
+		p.out.Truncate(p.whole.bytes)
+	}
+	if p.items == 0 {
+		return err
+	}
+	return nil
+}
+
 // add adds events until the page is full and an append is complete.
 func (p *poll) add(events []record.Stored) (full bool, err error) {
 	for i := range events {
-		if events[i].Position > p.lastAppend && p.full(p.limit) {
-			return true, nil
+		if events[i].Position > p.lastAppend {
+			if p.full(p.limit) {
+				return true, nil
+			}
+			p.whole.items, p.whole.bytes, p.whole.next = p.items, p.out.Len(), p.next
 		}
 		if p.lastAppend, err = p.record(&events[i]); err != nil {
 			return false, err

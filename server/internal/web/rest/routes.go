@@ -61,7 +61,7 @@ var Routes = []Route{
 	{appendPattern, "", Leader | Large, withoutBody(appendEvents)},
 	{"POST /v1/appends", "", Leader | Large | Once | Shared, withoutBody(appendIndependently)},
 	{"GET /v1/events", selection + " id target input correlation causation at backwards pin", 0, withoutBody(readEvents)},
-	{"GET /v1/follow", selection + " wait erasures", Waits, withoutBody(followEvents)},
+	{"GET /v1/follow", selection + " wait erasures began accept-missed", Waits, withoutBody(followEvents)},
 	{"GET /v1/head", "at" + fresh, 0, withoutBody(getHead)},
 
 	// streams
