@@ -165,7 +165,7 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 		}
 	}
 	if f.isOwed() {
-		if b.Events, err = f.withMissed(ctx, b.Events, found, through); err != nil {
+		if b.Events, err = f.withMissed(ctx, b.Events, through); err != nil {
 			f.endPass()
 			return Batch{}, pebbledb.WrapDamage(err)
 		}

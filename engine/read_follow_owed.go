@@ -82,151 +82,107 @@ func (o *owed) mayMissAfter(s *lookup.State, p firn.Position) bool {
 	return max(s.ScavengedAt(), s.Lives.RemovedAt()) > max(p, o.began.Position)
 }
 
-// missedEnd returns the revision up to which the follower misses a stream's events, if it is owed them.
-func (o *owed) missedEnd(l *lookup.Reader, stream string) (uint64, error) {
+// missedEnd returns the revision below which a stream's events are missed, if they are owed.
+func (o *owed) missedEnd(l *lookup.Reader, stream string) (firn.Revision, error) {
 	_, life, err := l.Life(stream, l.State.Progress.Head)
 	if isTombstoned := life != nil && life.Tombstoned > 0; isTombstoned || err != nil || !o.counts(stream) {
 		return 0, err
 	}
-	return l.FirstVisible(stream, removedAsOf(l.State))
+	end, err := l.FirstVisible(stream, removedAsOf(l.State))
+	return firn.Revision(end), err
 }
 
-// miss sets Missed for an owed event that is hidden for good, if that ends the subscription.
-func (o *owed) miss(l *lookup.Reader, e *Followed) error {
-	end, err := o.missedEnd(l, e.Stream)
-	if e.Revision < end {
-		e.Bytes, e.Missed = nil, firn.Missed(e.Stream, firn.Revision(e.Revision), firn.Revision(end-1), e.Position)
-	}
-	return err
-}
-
-// withMissed ends a batch at the first missed event that its source has left out. found is all that
-// the source has returned.
-func (f *Follower) withMissed(ctx context.Context, events []Followed, found []lookup.Event, through firn.Position) ([]Followed, error) {
+// withMissed ends a batch at the first missed event that its source may have left out.
+func (f *Follower) withMissed(ctx context.Context, events []Followed, through firn.Position) ([]Followed, error) {
 	s := f.engine.store.State() // it has every scavenge whose sweep the source can have met
 	if f.at+1 >= f.state.Tail.First || !f.owed.mayMissAfter(s, f.at) {
 		return events, nil
 	}
+	var first *Followed
 	err := f.engine.store.WithReader(ctx, s, func(l *lookup.Reader) (err error) {
-		var first *Followed
 		if f.stream != "" {
-			first, err = f.missedOfStream(ctx, l, through)
-		} else if s.ScavengedAt() > max(f.at, f.owed.began.Position) {
-			first, err = f.missedOfLayers(ctx, l, found, min(through, s.ScavengedAt()))
-		}
-		if first == nil || err != nil {
+			from, err := l.NextAt(f.stream, f.at)
+			if err == nil {
+				first, err = f.missedInStream(ctx, l, f.stream, from, through)
+			}
 			return err
 		}
-		events = append(slices.DeleteFunc(events, func(e Followed) bool { return e.Position >= first.Position }), *first)
-		return f.owed.miss(l, &events[len(events)-1])
+		if s.ScavengedAt() > max(f.at, f.owed.began.Position) {
+			first, err = f.missedInLayers(ctx, l, min(through, s.ScavengedAt()))
+		}
+		return err
 	})
+	if first != nil {
+		events = append(slices.DeleteFunc(events, func(e Followed) bool { return e.Position >= first.Position }), *first)
+	}
 	return events, err
 }
 
-func (f *Follower) missedOfStream(ctx context.Context, l *lookup.Reader, through firn.Position) (*Followed, error) {
-	from, err := l.NextAt(f.stream, f.at)
-	if err != nil {
-		return nil, err
-	}
-	excused := uint64(0)
-	if f.at < f.owed.began.Position {
-		if excused, err = l.FirstVisible(f.stream, f.owed.excused()); err != nil {
-			return nil, err
-		}
-	}
-	return f.missedFrom(ctx, l, f.stream, max(from, excused, f.revision), through)
-}
-
-// missedOfLayers searches the layers' chunks, because the index of tags has no swept events.
-func (f *Follower) missedOfLayers(ctx context.Context, l *lookup.Reader, found []lookup.Event, through firn.Position) (first *Followed, err error) {
-	streams, began := f.scan.scope, f.owed.began.Position
+// missedInLayers searches the layers' chunks, because the indexes have no swept events.
+func (f *Follower) missedInLayers(ctx context.Context, l *lookup.Reader, through firn.Position) (first *Followed, _ error) {
+	streams, searched := f.scan.scope, map[string]bool{}
 	streams.changes = false
-	gone, excused := lookup.Ranks{Bound: lookup.Bound{Position: l.State.Progress.Head, WithHidden: true}}, lookup.Ranks{Bound: f.owed.excused()}
-	searched := map[string]bool{}
-	var chunk *keys.Chunk
-	for p := f.at + 1; p <= through; p++ {
-		for len(found) > 0 && found[0].Node.Position < p {
-			found = found[1:]
+	gone := lookup.Ranks{Bound: lookup.Bound{Position: l.State.Progress.Head, WithHidden: true}}
+	for p := f.at + 1; p <= through; {
+		chunk, next, err := f.chunkAt(ctx, l, &streams, p)
+		if err != nil {
+			return nil, err
 		}
-		if len(found) > 0 && found[0].Node.Position == p {
-			continue
-		}
-		if chunk == nil || !chunk.Covers(p) {
-			if chunk, p, err = f.nextChunk(ctx, l, &streams, lookup.Positions{From: p, To: through}); chunk == nil {
-				return first, err
+		for p = next; chunk != nil && chunk.Covers(p) && p <= through; p++ {
+			stream, revision := chunk.At(p)
+			if !streams.wants(stream) || searched[stream] {
+				continue
 			}
-		}
-		stream, revision := chunk.At(p)
-		if !streams.wants(stream) || searched[stream] {
-			continue
-		}
-		isGone, err := gone.HidesAt(l, stream, revision, p)
-		isExcused := false
-		if isGone && err == nil && p <= began {
-			isExcused, err = excused.HidesAt(l, stream, revision, p)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if !isGone || isExcused {
-			continue
-		}
-		searched[stream] = true
-		missed, err := f.missedFrom(ctx, l, stream, revision, through)
-		if err != nil {
-			return nil, err
-		}
-		if missed != nil {
-			first, through = missed, missed.Position-1
+			var missed *Followed
+			isGone, err := gone.HidesAt(l, stream, revision, p)
+			if isGone && err == nil {
+				searched[stream] = true
+				missed, err = f.missedInStream(ctx, l, stream, revision, through)
+			}
+			if err != nil {
+				return nil, err
+			}
+			if missed != nil {
+				first, through = missed, missed.Position-1
+			}
 		}
 	}
 	return first, nil
 }
 
-// nextChunk returns the first position of left that may have an owed event, and its chunk; nil if there is none.
-func (f *Follower) nextChunk(ctx context.Context, l *lookup.Reader, streams *scope, left lookup.Positions) (*keys.Chunk, firn.Position, error) {
-	for !left.IsEmpty() {
-		if err := f.engine.store.Interrupted(ctx); err != nil {
-			return nil, 0, err
-		}
-		if early := (lookup.Positions{From: left.From, To: f.owed.began.Position}); !early.IsEmpty() {
-			expired, err := f.owed.expired.knownExpired(l, f.owed.excused(), early)
-			if err != nil {
-				return nil, 0, err
-			}
-			if !expired.IsEmpty() {
-				left.From = expired.To + 1
-				continue
-			}
-		}
-		layer, _ := layers.Find(l.State.Sealed, left.From)
-		sum, err := readSummary(l, layer)
-		if err != nil {
-			return nil, 0, err
-		}
-		if mayHold(&sum, streams, &f.types) {
-			chunk, err := layers.ReadChunk(l.DB, layer, left.From)
-			if err != nil {
-				return nil, 0, err
-			}
-			return chunk, left.From, nil
-		}
-		left.From = layer.Last + 1
+// chunkAt returns a position and its chunk, or else nil and a later position before which nothing is owed.
+func (f *Follower) chunkAt(ctx context.Context, l *lookup.Reader, streams *scope, p firn.Position) (*keys.Chunk, firn.Position, error) {
+	if err := f.engine.store.Interrupted(ctx); err != nil {
+		return nil, p, err
 	}
-	return nil, 0, nil
+	expired, err := f.owed.expired.knownExpired(l, f.owed.excused(), lookup.Positions{From: p, To: f.owed.began.Position})
+	if err != nil || !expired.IsEmpty() {
+		return nil, expired.To + 1, err
+	}
+	layer, _ := layers.Find(l.State.Sealed, p)
+	sum, err := readSummary(l, layer)
+	if err != nil || !mayHold(&sum, streams, &f.types) {
+		return nil, layer.Last + 1, err
+	}
+	chunk, err := layers.ReadChunk(l.DB, layer, p)
+	return chunk, p, err
 }
 
-// missedFrom returns the first missed event of a stream from an owed revision on and up to a position, or nil.
-func (f *Follower) missedFrom(ctx context.Context, l *lookup.Reader, stream string, from uint64, through firn.Position) (*Followed, error) {
+// missedInStream returns the first missed event of a stream from a revision on and up to a position, or nil.
+func (f *Follower) missedInStream(ctx context.Context, l *lookup.Reader, stream string, from uint64, through firn.Position) (*Followed, error) {
 	end, err := f.owed.missedEnd(l, stream)
-	if from >= end {
+	if err != nil {
+		return nil, err
+	}
+	excused, err := l.FirstVisible(stream, f.owed.excused())
+	if from = max(from, excused, f.revision); err != nil || from >= uint64(end) {
 		return nil, err
 	}
 	next, err := l.NextAt(stream, l.State.Progress.Head)
 	if err != nil {
 		return nil, err
 	}
-	for src := (&storedSource{stream: stream, next: from, end: min(end, next)}); ; {
+	for src := (&storedSource{stream: stream, next: from, end: min(uint64(end), next)}); ; {
 		events, err := src.Fill(ctx, l, stepEvents)
 		if err != nil || len(events) == 0 {
 			return nil, err
@@ -237,7 +193,7 @@ func (f *Follower) missedFrom(ctx context.Context, l *lookup.Reader, stream stri
 				return nil, nil
 			}
 			if selected, err := f.maySelect(&events[i], src.remnants); selected || err != nil {
-				return &Followed{Stream: stream, Position: n.Position, Revision: uint64(n.Revision)}, err
+				return &Followed{Stream: stream, Position: n.Position, Missed: firn.Missed(stream, n.Revision, end-1, n.Position)}, err
 			}
 		}
 	}

@@ -87,11 +87,19 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 	visible := events[:0]
 	for i := range events {
 		e := &events[i]
-		if e.Change || !hidden[i] {
+		switch {
+		case e.Missed != nil:
+		case e.Change || !hidden[i]:
 			err = f.engine.UpdateErased(&e.Stored)
 			visible = append(visible, *e)
-		} else if f.isOwed() && e.Missed == nil {
-			err = f.engine.store.WithReader(context.Background(), s, func(l *lookup.Reader) error { return f.owed.miss(l, e) })
+		case f.isOwed():
+			err = f.engine.store.WithReader(context.Background(), s, func(l *lookup.Reader) error {
+				end, err := f.owed.missedEnd(l, e.Stream)
+				if end > 0 {
+					e.Bytes, e.Missed = nil, firn.Missed(e.Stream, firn.Revision(e.Revision), end-1, e.Position)
+				}
+				return err
+			})
 		}
 		if err != nil {
 			return nil, err

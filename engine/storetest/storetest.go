@@ -37,6 +37,7 @@ func Run(t *testing.T, open func(t *testing.T) firn.Store) {
 		{"iterators", testIterators},
 		{"arguments", testArguments},
 		{"subscriptions", testSubscriptions},
+		{"subscriptions and hidden events", testHiddenFromSubscriptions},
 		{"snapshots", testSnapshots},
 		{"schedules", testSchedules},
 		{"concurrency", testConcurrency},

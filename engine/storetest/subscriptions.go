@@ -146,10 +146,9 @@ func testSubscriptions(s *tester) {
 // testSubscribedLife: changes of the life of streams that are followed.
 func testSubscribedLife(s *tester) {
 	first := s.append(firn.To("life-1", firn.Any, draft("A"), draft("B"), draft("C"))).Writes[0].FirstPosition
-	from := firn.PositionPoint(first)
 	at := func(n int) string { return fmt.Sprint(int(first) + n) }
 	s.change("life-1", firn.Truncate{Before: 1}) // first+3
-	s.caughtUp(firn.Query{Category: "life", From: from}, at(1), at(2), "firn.Truncate of life-1 at "+at(3), "caught up at "+at(3))
+	s.caughtUp(firn.Query{Category: "life"}, at(1), at(2), "firn.Truncate of life-1 at "+at(3), "caught up at "+at(3))
 	s.change("life-1", firn.Limits{MaxCount: 1}) // first+4
 	s.caughtUp(firn.Query{Stream: "life-1"}, at(2), "firn.Truncate of life-1 at "+at(3), "firn.Limits of life-1 at "+at(4), "caught up at "+at(4))
 	s.change("life-1", firn.Delete{}) // first+5

@@ -45,6 +45,7 @@ func (w *watch) listen(messages func(func(firn.Message, error) bool)) {
 		w.mu.Lock()
 		if err != nil {
 			w.ended = err
+			w.heard.End(err)
 		} else {
 			w.heard.Messages = append(w.heard.Messages, m)
 		}
@@ -81,12 +82,12 @@ func (w *watch) await(holds func() bool) error {
 	}
 }
 
-// lost reports whether the connection has ended with the node, which is no
+// lost reports whether the connection has ended with the node or at a missed event, which is no
 // fault: a consumer begins again.
 func (w *watch) lost() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return errors.Is(w.ended, firn.ErrUnavailable)
+	return errors.Is(w.ended, firn.ErrUnavailable) || errors.Is(w.ended, firn.ErrMissed)
 }
 
 // catchUp waits until the watch has been told of everything up to the head, or

@@ -29,13 +29,13 @@ func change(t *testing.T, s *enginetest.Store, life firn.Life) {
 	}
 }
 
-// A subscriber that pauses within a layer does not get what was hidden meanwhile.
+// A subscriber to visible events that pauses within a layer does not get what was hidden meanwhile.
 func TestHiddenDuringPause(t *testing.T) {
 	for _, expires := range []bool{false, true} {
 		s := longStream(t)
 		change(t, s, firn.Limits{MaxAge: 24 * time.Hour})
 		_, now := s.Engine().Head()
-		sub, err := subscription.Open(s.Engine(), firn.Query{All: true}, subscription.Options{Now: func() time.Time { return now }})
+		sub, err := subscription.Open(s.Engine(), firn.Query{All: true}, subscription.Options{Shows: subscription.OnlyVisible, Now: func() time.Time { return now }})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -189,20 +189,27 @@ func (d httpDoor) subscribe(ctx context.Context, s eventSelection, after doorChe
 	if !after.history.IsZero() {
 		history = after.history.String()
 	}
-	query := encodeParameters("stream-prefix", s.prefix, "types", s.typ, "tag", s.tag, "from", from, "history", history)
+	query := encodeParameters("stream-prefix", s.prefix, "types", s.typ, "tag", s.tag, "from", from, "history", history,
+		"began", after.began.String(), "accept-missed", fmt.Sprint(after.acceptMissed))
 	response, err := d.send(ctx, "GET "+path+"?"+query, nil, "Accept", "text/event-stream")
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
 
-	kind := ""
+	kind, began := "", after.began
 	for lines := bufio.NewScanner(response.Body); lines.Scan(); {
 		switch field, value, _ := strings.Cut(lines.Text(), ": "); {
 		case lines.Text() == "":
 			kind = ""
 		case field == "event":
 			kind = value
+		case field == "id":
+			if _, text, has := strings.Cut(value, ":"); has {
+				if err := began.UnmarshalText([]byte(text)); err != nil {
+					return err
+				}
+			}
 		case field == "data" && kind == "failure":
 			return decodeHTTPError(json.NewDecoder(strings.NewReader(value)))
 		case field == "data" && kind == "caught-up":
@@ -212,7 +219,7 @@ func (d httpDoor) subscribe(ctx context.Context, s eventSelection, after doorChe
 			}
 		case field == "data" && kind == "":
 			var e jsonapi.Event
-			if err := json.Unmarshal([]byte(value), &e); err != nil || !yield(givenOfEvent(e.Event)) {
+			if err := json.Unmarshal([]byte(value), &e); err != nil || !yield(givenOfEvent(e.Event).with(began)) {
 				return err
 			}
 		}

@@ -58,6 +58,9 @@ type givenEvent struct {
 type doorCheckpoint struct {
 	at      *uint64 // nil: the start
 	history firn.ID // zero: not known
+
+	began        firn.Beginning
+	acceptMissed bool
 }
 
 func givenOf(typ string, data []byte, at uint64) givenEvent {
@@ -67,6 +70,11 @@ func givenOf(typ string, data []byte, at uint64) givenEvent {
 }
 
 func givenOfEvent(e firn.Event) givenEvent { return givenOf(e.Type, e.Data, uint64(e.Position)) }
+
+func (e givenEvent) with(began firn.Beginning) givenEvent {
+	e.checkpoint.began = began
+	return e
+}
 
 // listOf returns a list with the name, or nil for "".
 func listOf(name string) []string {
@@ -119,14 +127,18 @@ func (d tcpDoor) subscribe(ctx context.Context, s eventSelection, after doorChec
 	if q.History = after.history; after.at != nil {
 		q.From = firn.PositionPoint(firn.Position(*after.at + 1))
 	}
+	q.Began, q.AcceptMissed = after.began, after.acceptMissed
+	began := after.began
 	for m, err := range d.db.Subscribe(ctx, q) {
 		switch {
 		case err != nil:
 			return err
 		case m.Mark == nil:
-			if !yield(givenOfEvent(m.Event)) {
+			if !yield(givenOfEvent(m.Event).with(began)) {
 				return nil
 			}
+		case !m.Mark.Began.IsZero():
+			began = m.Mark.Began
 		case m.Mark.Kind == firn.CaughtUp:
 			if !yield(givenEvent{caughtUp: true, checkpoint: doorCheckpoint{history: m.Mark.History}}) {
 				return nil

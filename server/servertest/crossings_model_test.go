@@ -63,6 +63,8 @@ func (e modelEvent) String() string {
 type modelStream struct {
 	next       int // the revision of the next event
 	floor      int // events before this revision are hidden for good
+	truncated  int // those before it by a truncation
+	scavenged  int // those before it were hidden at a scavenge
 	deleted    bool
 	tombstoned bool
 	limits     firn.Limits
@@ -142,7 +144,7 @@ func (m *storeModel) change(stream string, change firn.Life) {
 		s.floor, s.tombstoned = s.next, true
 		m.addStream(teamOf(stream))
 	case firn.Truncate:
-		s.floor = max(s.floor, int(change.Before))
+		s.floor, s.truncated = max(s.floor, int(change.Before)), max(s.truncated, int(change.Before))
 	case firn.Limits:
 		if change.Category != "" {
 			m.categoryLimits[change.Category] = change
@@ -158,7 +160,7 @@ func (m *storeModel) scavenge() {
 	m.scavengedAfter = len(m.events)
 	for _, e := range m.events {
 		if s := m.streams[e.stream]; !m.visible(e) {
-			s.floor = max(s.floor, e.revision+1)
+			s.floor, s.scavenged = max(s.floor, e.revision+1), max(s.scavenged, e.revision+1)
 			m.streams[e.stream] = s
 		}
 	}

@@ -17,27 +17,39 @@ type outlook struct {
 	// By the numbers of events.
 	matched, visible, readable map[int]bool // at some moment
 	excused                    map[int]bool // at some moment it was not all three
+
+	// A subscriber that has these gets hidden events too, or else ends with ErrMissed.
+	hiddenAtStart map[int]bool
+	acceptsMissed bool
 }
 
 // newOutlook begins an outlook. Until the model changes, it allows exactly one answer.
 func newOutlook(m *storeModel, s eventSelection, user string) *outlook {
-	o := &outlook{s, user, map[int]bool{}, map[int]bool{}, map[int]bool{}, map[int]bool{}}
+	o := &outlook{selection: s, user: user, matched: map[int]bool{}, visible: map[int]bool{}, readable: map[int]bool{}, excused: map[int]bool{}}
 	o.observe(m)
 	return o
 }
 
 func (o *outlook) clone() *outlook {
-	return &outlook{o.selection, o.user, maps.Clone(o.matched), maps.Clone(o.visible), maps.Clone(o.readable), maps.Clone(o.excused)}
+	c := *o
+	c.matched, c.visible, c.readable, c.excused = maps.Clone(o.matched), maps.Clone(o.visible), maps.Clone(o.readable), maps.Clone(o.excused)
+	return &c
 }
 
 func (o *outlook) observe(m *storeModel) {
 	for _, e := range m.events {
 		n := e.number
 		matched, visible, readable := m.matches(o.selection, e), m.visible(e), m.users[o.user].covers(e.stream)
+		isOwed := visible
+		if s := m.streams[e.stream]; o.hiddenAtStart != nil {
+			isOwed = !o.hiddenAtStart[n] && !s.tombstoned
+			visible = isOwed && e.revision >= s.truncated
+			isOwed = isOwed && (!o.acceptsMissed || e.revision >= max(s.truncated, s.scavenged))
+		}
 		o.matched[n] = o.matched[n] || matched
 		o.visible[n] = o.visible[n] || visible
 		o.readable[n] = o.readable[n] || readable
-		o.excused[n] = o.excused[n] || !matched || !visible || !readable
+		o.excused[n] = o.excused[n] || !matched || !isOwed || !readable
 	}
 }
 

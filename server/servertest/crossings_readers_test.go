@@ -4,6 +4,7 @@ package servertest_test
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"slices"
 	"strings"
@@ -38,11 +39,12 @@ func (x *crossing) read() {
 
 // modelSubscriber follows a selection, and resumes from its checkpoint after an interruption.
 type modelSubscriber struct {
-	route      crossingRoute
-	selection  eventSelection
-	checkpoint doorCheckpoint // of the last event that it was given
-	next       int            // the index after that event
-	restored   bool           // the checkpoint must be refused, because the store was restored
+	route         crossingRoute
+	selection     eventSelection
+	checkpoint    doorCheckpoint // of the last event that it was given
+	next          int            // the index after that event
+	hiddenAtStart map[int]bool   // by number; nil at KurrentDB's door
+	restored      bool           // the checkpoint must be refused, because the store was restored
 
 	// Set while it is connected.
 	outlook       *outlook
@@ -85,10 +87,16 @@ func (x *crossing) catchUp(s *modelSubscriber) bool {
 	if s.restored {
 		refusals = append(refusals, firn.ErrOtherHistory)
 	}
-	err := x.call(s.route, func(d crossingDoor) error {
+	receive := func(d crossingDoor) error {
 		x.connect(s, d)
 		return x.receiveUntil(s, func(e givenEvent) bool { return e.caughtUp })
-	})
+	}
+	err := x.call(s.route, receive)
+	if errors.Is(err, firn.ErrMissed) {
+		s.checkpoint.acceptMissed = true
+		err = x.call(s.route, receive)
+		s.checkpoint.acceptMissed = false
+	}
 	if !x.expect(err, refusals...) {
 		return false
 	}
@@ -131,7 +139,7 @@ func (x *crossing) receiveLive(s *modelSubscriber) {
 
 	err := x.receiveUntil(s, func(e givenEvent) bool { return e.number == sentinel.number })
 	cutOff := s.rightsChanged && isOneOf(err, firn.ErrForbidden, firn.ErrUnauthenticated)
-	if !cutOff && !isPassing(err) {
+	if !cutOff && !isPassing(err) && !errors.Is(err, firn.ErrMissed) {
 		x.expect(err)
 	}
 }
@@ -145,12 +153,16 @@ func (x *crossing) receiveUntil(s *modelSubscriber, isLast func(givenEvent) bool
 			x.checkNoneOwed(s.outlook, x.model.events[s.next:]...)
 			x.fail("the subscription neither catches up nor ends")
 		}
+		if errors.Is(err, firn.ErrMissed) {
+			x.checkMiss(s, err)
+		}
 		if err != nil {
 			x.disconnect(s)
 			return err
 		}
 		if !e.caughtUp {
 			s.next, s.checkpoint.at = x.checkSequence(s.outlook, s.next, []givenEvent{e}), e.checkpoint.at
+			s.checkpoint.began = e.checkpoint.began
 		}
 		if !e.checkpoint.history.IsZero() {
 			s.checkpoint.history = e.checkpoint.history
@@ -159,6 +171,23 @@ func (x *crossing) receiveUntil(s *modelSubscriber, isLast func(givenEvent) bool
 			return nil
 		}
 	}
+}
+
+// checkMiss fails unless a subscriber has come to an event that it is owed, and that may be removed.
+func (x *crossing) checkMiss(s *modelSubscriber, err error) {
+	o := s.outlook
+	for _, e := range x.model.events[s.next:] {
+		stream, selection := x.model.streams[e.stream], s.selection
+		if e.revision < stream.scavenged {
+			selection.tag = "" // a node no longer knows it
+		}
+		isSelected := o.readable[e.number] && (o.matched[e.number] || x.model.matches(selection, e))
+		if isSelected && !o.acceptsMissed && !s.hiddenAtStart[e.number] && e.revision < max(stream.truncated, stream.scavenged) {
+			return
+		}
+		x.checkNoneOwed(o, e)
+	}
+	x.fail("has missed nothing, but ended with: %v", err)
 }
 
 func (x *crossing) connect(s *modelSubscriber, d crossingDoor) {
@@ -175,7 +204,15 @@ func (x *crossing) connect(s *modelSubscriber, d crossingDoor) {
 		}
 	})
 	s.receive, s.hangUp, s.stop, s.rightsChanged = receive, cancel, stop, false
-	s.outlook = newOutlook(x.model, s.selection, s.route.user)
+	if s.route.door != byKurrent && from.at == nil {
+		s.hiddenAtStart = map[int]bool{}
+		for _, e := range x.model.events {
+			s.hiddenAtStart[e.number] = !x.model.visible(e)
+		}
+	}
+	s.outlook = newOutlook(&storeModel{}, s.selection, s.route.user)
+	s.outlook.hiddenAtStart, s.outlook.acceptsMissed = s.hiddenAtStart, from.acceptMissed
+	s.outlook.observe(x.model)
 	x.model.outlooks = append(x.model.outlooks, s.outlook)
 }
 

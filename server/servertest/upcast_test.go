@@ -97,8 +97,18 @@ func TestUpcasting(t *testing.T) {
 		if loaded.Version == (firn.FoldVersion{1}) {
 			t.Error("what a fold sees has changed; its snapshots keep their version")
 		}
-		caught := messages(db.Subscribe(ctx, firn.Query{Stream: "order-1"}))
-		wants(t, "a subscription", caught, today...)
+		var caught []string
+		for e, err := range messages(db.Subscribe(ctx, firn.Query{Stream: "order-1"})) {
+			if stopped, ok := errors.AsType[*firn.Error](err); ok {
+				caught = append(caught, fmt.Sprint(stopped.Kind == firn.ErrProgram, " ", stopped.Stream, stopped.Positions))
+				break
+			}
+			caught = append(caught, line(&e))
+		}
+		if want := append(today[:3:3], "true order-1[4]"); !slices.Equal(caught, want) {
+			t.Errorf("a subscription gets %q, want %q", caught, want)
+		}
+		wants(t, "a raw subscription", messages(db.Subscribe(ctx, firn.Query{Stream: "order-1", From: firn.RevisionPoint(3), Raw: true})), `OrderPlaced 0 {"cust": `)
 
 		// The subscription of before goes on with what has that name today.
 		appendAll(t, db, "order-2", firn.Draft{Type: "OrderPaied", Data: []byte(`{"n":2}`)})

@@ -7,7 +7,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // Removed is what the store keeps of a stream's events that were removed from a
@@ -32,8 +31,8 @@ import (
 //	         time less the one before (of the first: less 0)
 //	digests  16 bytes each, unless flagged
 //	hashes   8 bytes each, of stream and id, if flagged
-//	types    if flagged: uvarint count, then each: uvarint length, bytes; then for each event
-//	         the uvarint place of its type among them
+//	types    if flagged: as in the value of l, then for each event the uvarint place of its
+//	         type among them; after the last: not known
 //	crc      4 bytes, CRC32C of the key and all of the above
 type Removed struct {
 	First  uint64
@@ -116,30 +115,17 @@ func (r *Removed) Append(dst, key []byte) []byte {
 }
 
 func (r *Removed) appendTypes(dst []byte) []byte {
-	var names, events []byte
-	places := map[string]uint64{}
+	var types Names
+	var places []byte
 	for _, e := range r.Events {
-		if _, known := places[e.Type]; !known {
-			places[e.Type], names = uint64(len(places)), codec.AppendBytes(names, e.Type)
+		place := slices.Index(types.List, e.Type)
+		if place < 0 {
+			place = len(types.List)
+			types.Add(e.Type)
 		}
-		events = binary.AppendUvarint(events, places[e.Type])
+		places = binary.AppendUvarint(places, uint64(place))
 	}
-	return append(append(binary.AppendUvarint(dst, uint64(len(places))), names...), events...)
-}
-
-func (r *Removed) readTypes(from *codec.Reader) {
-	names := make([]string, from.Count())
-	for i := range names {
-		names[i] = string(from.Bytes())
-	}
-	for i := range r.Events {
-		place := from.Uvarint()
-		if place >= uint64(len(names)) {
-			from.Fail("types")
-			return
-		}
-		r.Events[i].Type = names[place]
-	}
+	return append(types.append(dst), places...)
 }
 
 func removedSum(key, value []byte) uint32 {
@@ -179,7 +165,12 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 		}
 	}
 	if flags&removedTypes != 0 {
-		g.readTypes(&r)
+		types := readNames(&r).List
+		for i := range g.Events {
+			if place := r.Uvarint(); place < uint64(len(types)) {
+				g.Events[i].Type = types[place]
+			}
+		}
 	}
 	if !r.Done() || len(g.Events) == 0 {
 		return nil, DamagedValue(key, value)

@@ -72,10 +72,18 @@ func values() []struct {
 		Stream: "order-1", Revision: 3, Position: 9, Time: record.Time(1_772_000_000_000_000), Count: 1, ID: firn.ID{1}, Type: "Placed", Data: []byte(`{"name":""}`), Erased: true,
 	})}
 	removedKey := keys.AppendRemovedKey(nil, 2, "order-1")
-	bare := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}}, {300, 1_772_000_000_000_300, record.Digest{2}}}}
+	bare := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{101, 1_772_000_000_000_000, record.Digest{1}, ""}, {300, 1_772_000_000_000_300, record.Digest{2}, ""}}}
 	left := bare
 	left.Hashes = []uint64{0x0123456789abcdef, 3}
 	blank := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{Position: 101, Time: 1_772_000_000_000_000}}, Hashes: []uint64{3}}
+	typed := keys.Removed{First: 300, Bytes: 700, Events: []keys.RemovedEvent{{Position: 1}, {Position: 2, Type: "Placed"}, {Position: 3, Type: "Paid"}, {Position: 4, Type: "Placed"}}}
+	readRemoved := func(b []byte) (any, error) {
+		r, err := keys.ParseRemoved(removedKey, b)
+		if err != nil {
+			return nil, err
+		}
+		return strings.ReplaceAll(describe(*r), " Type:}", "}"), nil // most vectors are older than that field
+	}
 	settings := keys.Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
 	id := keys.Identity{Cluster: [16]byte{1}, History: [16]byte{2}}
 	forked := keys.Identity{Cluster: [16]byte{1}, History: [16]byte{4}, Forks: []keys.Fork{{7, [16]byte{3}}, {900, [16]byte{9}}}}
@@ -152,27 +160,10 @@ func values() []struct {
 			v, err := keys.ParseNumber(keys.Meta(keys.MetaResized), b)
 			return int64(v), err
 		}},
-		{"removed", left.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := keys.ParseRemoved(removedKey, b)
-			if err != nil {
-				return nil, err
-			}
-			return *r, nil
-		}},
-		{"removed-without-hashes", bare.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := keys.ParseRemoved(removedKey, b)
-			if err != nil {
-				return nil, err
-			}
-			return *r, nil
-		}},
-		{"removed-without-digests", blank.Append(nil, removedKey), func(b []byte) (any, error) {
-			r, err := keys.ParseRemoved(removedKey, b)
-			if err != nil {
-				return nil, err
-			}
-			return *r, nil
-		}},
+		{"removed", left.Append(nil, removedKey), readRemoved},
+		{"removed-without-hashes", bare.Append(nil, removedKey), readRemoved},
+		{"removed-without-digests", blank.Append(nil, removedKey), readRemoved},
+		{"removed-with-types", typed.Append(nil, removedKey), readRemoved},
 		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0}, {300, 1_772_000_000_000_001, 2}}), func(b []byte) (any, error) {
 			return keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
 		}},

@@ -54,14 +54,15 @@
 // # Subscriptions
 //
 // [Heard] is what one subscriber received, over all its subscriptions.
-// [Heard.Check] checks the six guarantees of firn.Store.Subscribe:
+// [Heard.Check] checks these guarantees of firn.Store.Subscribe:
 //
 //	order        events and life marks come in order of position
 //	once         none comes twice
-//	gap          every selected and visible event has come before anything with a later position
+//	gap          every selected event that is owed has come before anything with a later position
 //	torn         marks are only at the end of an append
 //	caught up    the first caught-up mark covers what was committed when the subscription was opened
 //	content      an event is the one that was appended, and was selected
+//	missed       ErrMissed names the next selected event, and that was truncated
 //
 // The remaining guarantee, resumption, makes the others hold over several
 // connections: [Heard.Resume] continues after a position that a consumer may

@@ -11,7 +11,7 @@ import (
 // Log is what was appended: what every history is held against.
 type Log struct {
 	Events []firn.Event // Events[p-1] is at position p
-	Hidden []bool       // it could not be seen at some time, so a subscriber may have missed it; nil: none
+	Hidden []bool       // it could not be seen at some time, so a subscriber may be excused; nil: none
 
 	// Differs says how a message differs from the one that had to come, "" for
 	// not at all. Nil compares what was appended.
@@ -51,6 +51,7 @@ const (
 	Torn     = "torn"
 	CaughtUp = "caught up"
 	Content  = "content"
+	Missed   = "missed"
 )
 
 // Check holds what was heard so far against the log. It returns the first fault.
@@ -63,17 +64,18 @@ func (h *Heard) Check(l *Log) error {
 		case m.Mark == nil || m.Mark.Kind == firn.LifeMark:
 			if p <= at {
 				check, text = h.toldBefore(n)
-			} else if text = h.missed(l, at, p-1); text != "" {
+			} else if text = h.missed(l, at, p-1, h.accepts(n)); text != "" {
 				check = Gap
 			} else if text = h.wrong(l, m, p); text != "" {
 				check = Content
 			}
 		case p < at:
 			check, text = Order, "it was told of a later position before"
+		case n == 0 && p == at: // where it starts, which may be inside an append
 		case p > 0 && (int(p) > len(l.Events) || !l.Events[p-1].AppendEnd()):
 			check, text = Torn, "no append ends there"
 		default:
-			if text = h.missed(l, at, p); text != "" {
+			if text = h.missed(l, at, p, h.accepts(n)); text != "" {
 				check = Gap
 			}
 		}
@@ -81,6 +83,9 @@ func (h *Heard) Check(l *Log) error {
 			return &Fault{check, fmt.Sprintf("%s: message %d, %s: %s", h, n, messageText(m), text)}
 		}
 		at = max(at, p)
+	}
+	if err := h.checkMisses(l); err != nil {
+		return err
 	}
 	return h.caughtUp()
 }
@@ -96,10 +101,10 @@ func (h *Heard) toldBefore(n int) (check, text string) {
 }
 
 // missed says which position behind at and up to to had to come, "" for none.
-func (h *Heard) missed(l *Log, at, to firn.Position) string {
+func (h *Heard) missed(l *Log, at, to firn.Position, accepts bool) string {
 	for p := at + 1; p <= to && int(p) <= len(l.Events); p++ {
 		e := &l.Events[p-1]
-		if wantsEvent(&h.Query, e) && !l.hidden(p) || wantsChange(&h.Query, e) {
+		if wantsEvent(&h.Query, e) && !h.isExcused(l, e, accepts) || wantsChange(&h.Query, e) {
 			return fmt.Sprintf("left out: position %d, %s@%d %q", p, e.Stream, e.Revision, e.Type)
 		}
 	}

@@ -13,12 +13,17 @@ type Heard struct {
 	Start       firn.Position // the first position that it asks for
 	Messages    []firn.Message
 	Connections []Connection
+	Misses      []Miss
+
+	hasMissed bool // the last connection
 }
 
 // Connection is one call of Subscribe.
 type Connection struct {
 	From int           // index in Messages of what it heard first
 	Head firn.Position // what was committed when it was opened
+
+	AcceptsMissed bool
 }
 
 // Resume begins another connection: it forgets what a consumer could not have
@@ -28,13 +33,14 @@ func (h *Heard) Resume(head firn.Position) firn.Query {
 	q, kept := h.Query, h.Kept()
 	if kept > 0 {
 		at := h.At(kept - 1)
-		q = q.ResumeAfter(firn.Mark{At: at, History: h.history(), Time: h.timeOf(kept - 1)})
+		q = q.ResumeAfter(firn.Mark{At: at, History: h.history(), Time: h.timeOf(kept - 1), Began: h.began()})
 		if q.Consistency.Local { // a replica that lags would speak of the past
 			q.Consistency.AtLeast = max(q.Consistency.AtLeast, at)
 		}
 	}
 	h.Messages = h.Messages[:kept]
-	h.Connections = append(h.Connections, Connection{From: kept, Head: head})
+	h.Connections = append(h.Connections, Connection{From: kept, Head: head, AcceptsMissed: h.hasMissed})
+	q.AcceptMissed, h.hasMissed = h.hasMissed, false
 	return q
 }
 

@@ -35,6 +35,13 @@ func (l *Listening) Hear(m firn.Message) (enough bool) {
 	return l.told()
 }
 
+// End is [Heard.End].
+func (l *Listening) End(err error) (missed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.Heard.End(err)
+}
+
 // EndAt lets it end once everything up to a position was told.
 func (l *Listening) EndAt(p firn.Position) {
 	l.mu.Lock()

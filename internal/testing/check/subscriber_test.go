@@ -30,7 +30,7 @@ func (s *subscriber) run(ctx context.Context, store firn.Store) {
 			wait(ctx, 5*time.Millisecond)
 			continue
 		}
-		if err := s.once(ctx, store, head); !passing(err) {
+		if err := s.once(ctx, store, head); !passing(err) && !s.End(err) {
 			s.fatal = err
 			return
 		}

@@ -243,3 +243,23 @@ func TestCloseEndsSubscriptions(t *testing.T) {
 		t.Errorf("closing: %v", err)
 	}
 }
+
+// EventSource knows only the last id, so that must have the beginning. Only a status stops it.
+func TestIDsHaveTheBeginning(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	d.fill("a-1", 1)
+	d.fill("a-2", 1)
+	d.fill("a-3", 1)
+	d.send("POST /v1/stream/truncate", `{"stream":"a-2","before":1}`).wants(t, 200)
+	all := "http://" + d.serve() + "/all"
+	f := follow(t, all, "")
+	f.wants("checkpoint", "", `"at":0`, `"began":"4.`)
+	id := f.next().id
+	follow(t, all, id).wants("", "3")
+
+	d.send("POST /v1/stream/truncate", `{"stream":"a-3","before":1}`).wants(t, 200)
+	d.do("GET", "/all", "Accept: text/event-stream\nLast-Event-ID: "+id, "").wants(t, 410, `"kind":"missed"`, `"stream":"a-3"`)
+	follow(t, all+"?accept-missed", id).wants("life", "4")
+	d.do("GET", "/all?accept-missed", "", "").wants(t, 400, "only to subscriptions")
+}

@@ -127,7 +127,7 @@ paths:
       operationId: followEvents
       tags: [events]
       summary: Wait for events (long poll)
-      description: Returns as soon as there are events, or returns an empty page after `wait`. A page holds whole appends, so it can exceed `limit`. With `from=end`, it returns immediately, with the `next` value to continue from.
+      description: Returns as soon as there are events, or returns an empty page after `wait`. A page holds whole appends, so it can exceed `limit`. With `from=end`, it returns immediately, with the `next` value to continue from. A request that continues gets the events that were deleted or expired meanwhile. At one that was truncated or scavenged, it fails with `missed`.
       parameters:
         - {name: stream, in: query, schema: {type: string}, description: Only this stream}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
@@ -147,6 +147,8 @@ paths:
         - {$ref: "#/components/parameters/wait-for"}
         - {$ref: "#/components/parameters/wait"}
         - {$ref: "#/components/parameters/erasures"}
+        - {$ref: "#/components/parameters/began"}
+        - {$ref: "#/components/parameters/accept-missed"}
         - {$ref: "#/components/parameters/timeout"}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/FollowPage"}}}, headers: {Firn-After: {$ref: "#/components/headers/Firn-After"}, Firn-History: {$ref: "#/components/headers/Firn-History"}}}
@@ -1351,6 +1353,8 @@ paths:
         - {$ref: "#/components/parameters/base64"}
         - {$ref: "#/components/parameters/system"}
         - {$ref: "#/components/parameters/erasures"}
+        - {$ref: "#/components/parameters/began"}
+        - {$ref: "#/components/parameters/accept-missed"}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
         - {$ref: "#/components/parameters/timeout"}
@@ -1404,6 +1408,8 @@ paths:
         - {$ref: "#/components/parameters/base64"}
         - {$ref: "#/components/parameters/system"}
         - {$ref: "#/components/parameters/erasures"}
+        - {$ref: "#/components/parameters/began"}
+        - {$ref: "#/components/parameters/accept-missed"}
         - {$ref: "#/components/parameters/local"}
         - {$ref: "#/components/parameters/wait-for"}
         - {$ref: "#/components/parameters/timeout"}
@@ -1625,6 +1631,17 @@ components:
       in: query
       allowEmptyValue: true
       description: While following, also report when events in a followed stream are erased.
+      schema: {type: boolean, default: false}
+    began:
+      name: began
+      in: query
+      description: While following, the `began` that came with the checkpoint. Events that were hidden at that point are neither sent nor missed.
+      schema: {type: string}
+    accept-missed:
+      name: accept-missed
+      in: query
+      allowEmptyValue: true
+      description: While following, continue past events that were truncated or scavenged before they were read. Otherwise the response is 410.
       schema: {type: boolean, default: false}
     system:
       name: system
@@ -2200,6 +2217,7 @@ components:
         caught_up: {type: boolean, description: No more events were available}
         history: {type: string, format: uuid, description: 'The history id. Store it with a checkpoint, and send it with `from`'}
         checkpoint_time: {type: string, format: date-time, description: 'The time of the event before `next`, if there is one. Store it with a checkpoint, and send it as `checkpoint-time`'}
+        began: {type: string, description: 'Present during the first catch-up. Store it with a checkpoint, and send it as `began`'}
         after: {type: integer, description: 'With `tag`, `query` or `types`: the position for an append condition. Use the last page''s value'}
     Group:
       type: object
@@ -2240,8 +2258,9 @@ components:
         consumers: {type: integer, description: An HTTP worker is counted while it is waiting for deliveries or holds any}
         delivered_per_second: {type: number, description: Deliveries per second over the last minute}
         settled_per_second: {type: number, description: Answers per second over the last minute}
+        held: {$ref: "#/components/schemas/Hold"}
         may_consume: {type: boolean, description: 'The caller may take deliveries, replay, drop and rewind'}
-        hidden: {type: integer, description: 'Events that were deleted, truncated or expired before the group handled them'}
+        hidden: {type: integer, description: 'Events that the group has passed, because they were hidden or removed'}
         paused: {type: boolean, description: The group delivers nothing until it is resumed}
         checkpoint: {type: integer, description: 'The position after which a new filter applies. It is set only if the group is further than the position that it has passed, as it is while an earlier event is in flight or being retried'}
         waiting_events: {type: integer, description: The number of events that are waiting for a parked event. They are not part of the lag}
@@ -2276,6 +2295,16 @@ components:
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         history: {type: string, format: uuid}
         checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
+    Hold:
+      type: object
+      required: [kind, name, events, bytes, since, until]
+      properties:
+        kind: {type: string, description: 'What needs them: `group`'}
+        name: {type: string}
+        events: {type: integer}
+        bytes: {type: integer}
+        since: {type: string, format: date-time, description: When the first of them was hidden}
+        until: {type: string, format: date-time, description: 'From then on, a scavenge removes that event'}
     Idle:
       type: object
       required: [parked, retrying]

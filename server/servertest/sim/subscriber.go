@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -68,7 +69,13 @@ func (s *subscriber) once(ctx context.Context, l *life) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for m, err := range l.node.Store().Subscribe(ctx, s.Begin(head, cancel)) {
-		if err != nil || ctx.Err() != nil || l.ctx.Err() != nil {
+		if ctx.Err() != nil || l.ctx.Err() != nil {
+			return cmp.Or(ctx.Err(), l.ctx.Err())
+		}
+		if s.End(err) {
+			return nil
+		}
+		if err != nil {
 			return err
 		}
 		if s.Hear(m) {
@@ -89,8 +96,7 @@ func (s *subscriber) headElsewhere(ctx context.Context) (head firn.Position) {
 	return head
 }
 
-// checkHeard holds what subscribers were told against the log. An event that
-// is hidden in the end may have been hidden when they came to it.
+// checkHeard holds what subscribers were told against the log.
 func (c *cluster) checkHeard(log []firn.Event) {
 	all := check.Log{Events: log, Hidden: check.Hidden(log)}
 	for _, s := range c.subscribers {
