@@ -35,23 +35,23 @@ func testHiddenFromSubscriptions(s *tester) {
 	s.append(firn.To("old-1", firn.Any, draft("A"), draft("B")))  // 1, 2
 	s.append(firn.To("kept-1", firn.Any, draft("A"), draft("B"))) // 3, 4
 	s.append(firn.To("kept-2", firn.Any, draft("A"), draft("B"))) // 5, 6
-	s.change("old-1", firn.Delete{})                              // 7
+	s.change("old-1", firn.Limits{MaxCount: 1})                   // 7
 	began := s.checkpointOf(all)
 	if began.Kind != firn.Checkpoint || began.At != 0 || began.Began.Position != 7 {
 		s.t.Fatalf("a subscription that starts anew begins with %+v", began)
 	}
 	s.change("kept-1", firn.Delete{})            // 8
 	s.change("kept-2", firn.Limits{MaxCount: 1}) // 9
-	s.change("old-1", firn.Truncate{Before: 2})  // 10
-	changes := []string{"firn.Delete of old-1 at 7", "firn.Delete of kept-1 at 8", "firn.Limits of kept-2 at 9", "firn.Truncate of old-1 at 10"}
+	s.change("old-1", firn.Truncate{Before: 1})  // 10
+	changes := []string{"firn.Limits of old-1 at 7", "firn.Delete of kept-1 at 8", "firn.Limits of kept-2 at 9", "firn.Truncate of old-1 at 10"}
 
 	s.sub("one that starts anew gets what is visible", func(s *tester) {
-		s.caughtUp(all, slices.Concat([]string{"6"}, changes, []string{"caught up at 10"})...)
+		s.caughtUp(all, slices.Concat([]string{"2", "6"}, changes, []string{"caught up at 10"})...)
 	})
 	s.sub("one that resumes gets what was hidden after it began", func(s *tester) {
-		s.caughtUp(all.ResumeAfter(began), slices.Concat([]string{"3", "4", "5", "6"}, changes, []string{"caught up at 10"})...)
+		s.caughtUp(all.ResumeAfter(began), slices.Concat([]string{"2", "3", "4", "5", "6"}, changes, []string{"caught up at 10"})...)
 		s.caughtUp(firn.Query{Stream: "kept-1"}.ResumeAfter(began), "3", "4", changes[1], "caught up at 10")
-		s.caughtUp(firn.Query{Stream: "old-1"}.ResumeAfter(began), changes[0], changes[3], "caught up at 10")
+		s.caughtUp(firn.Query{Stream: "old-1"}.ResumeAfter(began), "2", changes[0], changes[3], "caught up at 10")
 		s.caughtUp(firn.Query{Stream: "kept-1", From: revision(1)}, "4", changes[1], "caught up at 10")
 	})
 	s.sub("marks have the beginning until it is reached", func(s *tester) {
@@ -67,12 +67,12 @@ func testHiddenFromSubscriptions(s *tester) {
 	})
 	s.sub("a truncation stops those that select the event", func(s *tester) {
 		s.misses(all.ResumeAfter(empty), "old-1", 1)
-		s.misses(firn.Query{Stream: "old-1", Types: []string{"B"}}.ResumeAfter(empty), "old-1", 2)
-		s.caughtUp(firn.Query{Category: "old", Types: []string{"C"}}.ResumeAfter(empty), changes[0], changes[3], "caught up at 10")
+		s.misses(firn.Query{Stream: "old-1", Types: []string{"A"}}.ResumeAfter(empty), "old-1", 1)
+		s.caughtUp(firn.Query{Category: "old", Types: []string{"B"}}.ResumeAfter(empty), "2", changes[0], changes[3], "caught up at 10")
 		s.caughtUp(firn.Query{Category: "kept", Types: []string{"A"}}.ResumeAfter(empty), "3", "5", changes[1], changes[2], "caught up at 10")
 
 		s.change("kept-2", firn.Truncate{Before: 1}) // 11
-		s.misses(all.ResumeAfter(began), "kept-2", 5, "3", "4")
+		s.misses(all.ResumeAfter(began), "kept-2", 5, "2", "3", "4")
 		accepting := firn.Query{StreamPrefixes: []string{"kept-2"}, All: true, AcceptMissed: true}
 		s.caughtUp(accepting.ResumeAfter(began), "6", changes[2], "firn.Truncate of kept-2 at 11", "caught up at 11")
 	})

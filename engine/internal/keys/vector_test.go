@@ -82,7 +82,7 @@ func values() []struct {
 		if err != nil {
 			return nil, err
 		}
-		return strings.ReplaceAll(describe(*r), " Type:}", "}"), nil // most vectors are older than that field
+		return strings.ReplaceAll(describe(*r), " type:}", "}"), nil // most vectors are older than that field
 	}
 	settings := keys.Settings{LayerEvents: 65536, LayerBytes: 32 << 20, Window: 4 << 20}
 	id := keys.Identity{Cluster: [16]byte{1}, History: [16]byte{2}}

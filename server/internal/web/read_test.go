@@ -79,7 +79,7 @@ func TestReadParameters(t *testing.T) {
 		"/streams/a-1?limit=1&limit=2": "appears 2 times",
 		"/streams/a-1?backwards=yes":   "neither true nor false",
 		"/streams/a-1?types=A,":        "an empty value",
-		"/streams/a-1?type=A":          `unknown parameter \"type\"; valid parameters are at, backwards`,
+		"/streams/a-1?type=A":          `unknown parameter \"type\"; valid parameters are accept-missed, at, backwards`,
 		"/categories/a-b":              "contains '-'",
 		"/all?wait-for=x":              "wait-for=x",
 		"/all?history=7":               "history: ",
