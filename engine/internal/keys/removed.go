@@ -17,18 +17,22 @@ import (
 //     still be resolved;
 //   - before command.VersionNoDigests their digests; since then these are zero;
 //   - the hashes of their ids, if the window covered the layer at that time, so
-//     that a repeated append is still recognised.
+//     that a repeated append is still recognised;
+//   - since command.VersionHolds their types, so that a subscription to other types has
+//     missed nothing.
 //
 // The value of r:
 //
 //	version  1
-//	flags    1 byte: 1 hashes are kept · 2 digests are not
+//	flags    1 byte: 1 hashes are kept · 2 digests are not · 4 types are kept
 //	first    uvarint, the first one's revision
 //	bytes    uvarint, of their records
 //	events   uvarint count, then each: uvarint position less the one before, uvarint
 //	         time less the one before (of the first: less 0)
 //	digests  16 bytes each, unless flagged
 //	hashes   8 bytes each, of stream and id, if flagged
+//	types    if flagged: as in the value of l, then for each event the uvarint place of its
+//	         type among them; after the last: not known
 //	crc      4 bytes, CRC32C of the key and all of the above
 type Removed struct {
 	First  uint64
@@ -41,11 +45,13 @@ type RemovedEvent struct {
 	Position firn.Position
 	Time     int64
 	Digest   record.Digest
+	Type     string // as stored; "": not known
 }
 
 const (
 	removedHashes    = 1
 	removedNoDigests = 2
+	removedTypes     = 4
 )
 
 // HasDigests reports whether the digest of any event is kept.
@@ -82,6 +88,9 @@ func (r *Removed) Append(dst, key []byte) []byte {
 	if !r.HasDigests() {
 		flags |= removedNoDigests
 	}
+	if slices.ContainsFunc(r.Events, func(e RemovedEvent) bool { return e.Type != "" }) {
+		flags |= removedTypes
+	}
 	dst = binary.AppendUvarint(append(dst, ValueVersion, flags), r.First)
 	dst = binary.AppendUvarint(dst, r.Bytes)
 	dst = binary.AppendUvarint(dst, uint64(len(r.Events)))
@@ -99,7 +108,24 @@ func (r *Removed) Append(dst, key []byte) []byte {
 	for _, hash := range r.Hashes {
 		dst = binary.BigEndian.AppendUint64(dst, hash)
 	}
+	if flags&removedTypes != 0 {
+		dst = r.appendTypes(dst)
+	}
 	return binary.BigEndian.AppendUint32(dst, removedSum(key, dst[start:]))
+}
+
+func (r *Removed) appendTypes(dst []byte) []byte {
+	var types Names
+	var places []byte
+	for _, e := range r.Events {
+		place := slices.Index(types.List, e.Type)
+		if place < 0 {
+			place = len(types.List)
+			types.Add(e.Type)
+		}
+		places = binary.AppendUvarint(places, uint64(place))
+	}
+	return append(types.append(dst), places...)
 }
 
 func removedSum(key, value []byte) uint32 {
@@ -113,7 +139,7 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 	}
 	r := ReadValue(value[:body])
 	flags := r.Byte()
-	if flags&^(removedHashes|removedNoDigests) != 0 {
+	if flags&^(removedHashes|removedNoDigests|removedTypes) != 0 {
 		r.Fail("flags")
 	}
 	g := &Removed{First: r.Uvarint(), Bytes: r.Uvarint()}
@@ -136,6 +162,14 @@ func ParseRemoved(key, value []byte) (*Removed, error) {
 		g.Hashes = make([]uint64, len(g.Events))
 		for i := range g.Hashes {
 			g.Hashes[i] = r.Uint64()
+		}
+	}
+	if flags&removedTypes != 0 {
+		types := readNames(&r).List
+		for i := range g.Events {
+			if place := r.Uvarint(); place < uint64(len(types)) {
+				g.Events[i].Type = types[place]
+			}
 		}
 	}
 	if !r.Done() || len(g.Events) == 0 {
