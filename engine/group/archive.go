@@ -118,6 +118,10 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 		if c.delivered[deliveries[i].Token.Number] == it {
 			it.fetching, it.deadline = false, c.clock.machineNow().Add(c.group.Lease)
 			held = append(held, it)
+			if c.pace.newest == it { // its turn is when its consumer gets it
+				c.pace.turn = c.o.Now()
+				c.poke()
+			}
 		}
 	}
 	if !ok {

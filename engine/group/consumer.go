@@ -166,6 +166,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 // the delivery has ended or is void. The caller holds mu.
 func (c *Coordinator) withdraw(it *item, number uint64) {
 	if c.delivered[number] == it {
+		c.pace.refund(it)
 		c.undo(it)
 		c.answerHidden(it)
 	}
@@ -236,8 +237,15 @@ func (u *Consumer) room() bool {
 	return !u.leaving && u.holds < u.most() && !u.yields()
 }
 
-// most returns how many deliveries the consumer may hold.
+// most returns how many deliveries the consumer may hold. In a paced group, that is as many as it can
+// start at once. One that has not said so, or has only named the size of its buffer, gets one.
 func (u *Consumer) most() int {
+	if g := &u.c.group; IsPaced(g) {
+		if u.caller.Protocol == "kurrentdb" {
+			return 1
+		}
+		return int(min(g.InFlight, max(1, u.limit)))
+	}
 	if u.limit > 0 {
 		return int(min(uint64(u.c.group.InFlight), uint64(u.limit)+uint64(u.prefetch)))
 	}
@@ -258,17 +266,18 @@ func (u *Consumer) Close() error {
 	c.rebalance()
 	close(u.gone)
 	delete(c.consumers, u)
-	u.got = nil
 	var back []*item
 	var oldest *item
 	for _, it := range c.delivered {
 		if it.consumer == u {
+			c.pace.orphan(&c.group, it)
 			back = append(back, it)
 			if !it.fetching && (oldest == nil || it.number < oldest.number) {
 				oldest = it
 			}
 		}
 	}
+	u.got = nil
 	if oldest != nil {
 		back = slices.DeleteFunc(back, func(it *item) bool { return it == oldest })
 		c.fail(oldest, reasonGone)

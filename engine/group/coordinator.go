@@ -35,6 +35,8 @@ type Options struct {
 	Now     func() time.Time
 	Logger  *slog.Logger
 
+	Inherited bool // an earlier leader may have delivered its events; see pace.go
+
 	TestClock *testclock.Clock // the clock behind Now, if it is one; else nil
 
 	WithDeleted bool // soft-deleted and expired events are delivered until a scavenge
@@ -162,6 +164,7 @@ type Coordinator struct {
 	view      view
 	changed   chan struct{} // closed when view.passed changes; nil if nobody waits
 	rates     rates
+	pace      pace
 	lag       lagMeter
 
 	filterEnd      firn.Position // the head when the follower's filter was replaced; 0: it was not
@@ -181,6 +184,11 @@ func Start(o Options) *Coordinator {
 		consumers: make(map[*Consumer]struct{}),
 		// Numbers are never reused, even by another coordinator in the same epoch.
 		number: uint64(max(0, o.Now().UnixMicro())),
+	}
+	c.pace.orphans = make(map[uint64]time.Time)
+	if o.Inherited {
+		head, _ := o.Engine.Head()
+		c.pace.inherit(&o.Group, head, &c.clock)
 	}
 	c.next = c.newFlight()
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -299,6 +307,7 @@ func (c *Coordinator) run() {
 		}
 		c.publishFailure(err)
 		c.publish()
+		c.keepPace()
 		if !busy || err != nil {
 			c.await(err != nil)
 		} else {
@@ -370,7 +379,7 @@ func (c *Coordinator) await(trouble bool) {
 	c.mu.Lock()
 	soonest := sooner(c.clock.storeTime(c.leaseAt), c.reviewAt)
 	c.mu.Unlock()
-	soonest = sooner(soonest, c.flowRetry.At())
+	soonest = sooner(sooner(soonest, c.pace.wakeAt), c.flowRetry.At())
 	if c.flight == nil {
 		soonest = sooner(soonest, cmp.Or(c.asidesRetry.At(), c.dueAt))
 		soonest = sooner(soonest, c.bypassRetry.At())

@@ -108,6 +108,10 @@ func (c *Coordinator) hand(u *Consumer, it *item) *item {
 		c.leaseAt = it.deadline
 		c.poke()
 	}
+	if c.group.Rate.Events > 0 {
+		c.pace.spend(c.group.Rate, it, c.clock.storeTime(now))
+		c.poke()
+	}
 	c.rates.delivered.add(c.clock.storeTime(now), 1)
 	return it
 }

@@ -18,6 +18,7 @@
 // Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
 // the setting Erasures is in erasures.go. Waiting for archived events is in archive.go.
 // The lag is in lag.go. What a consumer may buffer, and what a crash costs, is in prefetch.go.
+// The limits on rate and concurrency are in pace.go.
 //
 // This package may change in any release.
 package group

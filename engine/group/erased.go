@@ -42,6 +42,7 @@ func (c *Coordinator) skip(it *item, number uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.delivered[number] == it {
+		c.pace.refund(it)
 		c.undo(it)
 		it.answer = answer{outcome: firn.Skip, at: c.o.Now()}
 		c.addAnswer(it)

@@ -136,7 +136,8 @@ func (c *Coordinator) void() {
 		it.answer.call.void()
 	}
 	for _, it := range c.delivered {
-		it.stored = nil // it no longer counts in bytes
+		c.pace.orphan(&c.group, it)
+		it.stored, it.fetching = nil, false // it no longer counts in bytes
 	}
 	for consumer := range c.consumers {
 		consumer.holds, consumer.got = 0, nil

@@ -102,6 +102,9 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 		a := &answers[i]
 		it := u.held(a.Token, now)
 		if it == nil {
+			if a.Token.Epoch == c.o.Epoch {
+				delete(c.pace.orphans, a.Token.Number) // its handler has ended
+			}
 			void++
 			continue
 		}

@@ -49,7 +49,7 @@ func (c *Coordinator) slotOf(stream string, draft []byte) (*slot, error) {
 // queueFor returns the queue whose next event a consumer may take now, or nil.
 func (c *Coordinator) queueFor(u *Consumer) *queue {
 	isHalted := c.group.Paused || c.urgent > 0 || c.mustWait()
-	if isHalted || !u.room() {
+	if isHalted || !u.room() || !c.pace.allows(&c.group, len(c.delivered), &c.clock) {
 		return nil
 	}
 	if u.pinned.len() > 0 {

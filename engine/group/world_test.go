@@ -67,7 +67,7 @@ var errDeposed = firn.Errorf(firn.ErrNotLeader, "deposed")
 func (w *world) lead() {
 	w.epoch++
 	w.c = group.Start(group.Options{
-		Engine: w.s.Engine(), Log: w, Group: w.group, Created: w.created, Epoch: w.epoch, WithDeleted: w.withDeleted,
+		Engine: w.s.Engine(), Log: w, Group: w.group, Created: w.created, Epoch: w.epoch, WithDeleted: w.withDeleted, Inherited: w.epoch > 1,
 		Now: func() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }, Logger: slog.New(slog.NewTextHandler(io.Discard, nil)),
 	})
 }

@@ -31,6 +31,23 @@ def test_bypass_types_change_only_if_they_differ(db: firn.Firn, name: str) -> No
     assert not changes([])
 
 
+def test_pace_and_hold_change_only_if_they_differ(db: firn.Firn, name: str) -> None:
+    def changes(**settings: Any) -> bool:
+        head = db.head()
+        db.declare_group(name, category=name, **settings)
+        return db.head() != head
+
+    assert changes(rate="100/60s", concurrency=3)
+    assert not changes(rate="100/m", hidden="deliver", hold=timedelta(days=7))
+    assert changes(hold=timedelta(days=1))
+    assert not changes(rate="100/60s", concurrency=3, hold=timedelta(days=1))
+    assert changes(rate="none")
+    assert changes(concurrency=0, hidden="skip")
+    assert not changes(rate="none", concurrency=0, hidden="skip")
+    with pytest.raises(firn.InvalidError, match="not a valid rate"):
+        changes(rate="5/sec")
+
+
 def test_delays_are_ones_that_a_node_accepts() -> None:
     given: list[float | timedelta] = [1.5, -1, float("nan"), float("inf"), timedelta.max]
     assert [firn.RetryAfter(delay).delay.total_seconds() for delay in given] == [1.5, 0, 0, 86400, 86400]

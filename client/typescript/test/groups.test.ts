@@ -33,6 +33,25 @@ test("bypass types change only if they differ", async (t) => {
   await firn.declareGroup("g", { bypassTypes: ["C"] });
 });
 
+test("the pace and the hold change only if they differ", async (t) => {
+  const { addresses, stop } = await startFirn();
+  t.after(stop);
+  const firn = new Firn(addresses);
+  const changes = async (group: Parameters<typeof firn.declareGroup>[1]) => {
+    const { position } = await firn.head();
+    await firn.declareGroup("g", group);
+    return (await firn.head()).position !== position;
+  };
+  assert.equal(await changes({ rate: "100/60s", concurrency: 3 }), true);
+  assert.equal(await changes({ rate: "100/m", hidden: "deliver", hold: "7d" }), false);
+  assert.equal(await changes({ hold: "1d" }), true);
+  assert.equal(await changes({ rate: "100/60s", concurrency: 3, hold: "24h" }), false);
+  assert.equal(await changes({ rate: "none" }), true);
+  assert.equal(await changes({ concurrency: 0, hidden: "skip" }), true);
+  assert.equal(await changes({ rate: "none", concurrency: 0, hidden: "skip" }), false);
+  await assert.rejects(changes({ rate: "5/sec" }), /not a valid rate/);
+});
+
 test("delays are ones that a node accepts", () => {
   const given = [0.5, "1m30s", -1, Number.NaN, Number.POSITIVE_INFINITY, "2d"];
   const delays = given.map((delay) => new RetryAfter(delay).delay);

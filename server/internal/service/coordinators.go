@@ -22,11 +22,12 @@ type coordinators struct {
 	counting chan struct{} // see [group.Options]
 	sampling chan struct{}
 
-	mu      sync.Mutex
-	term    uint64 // 0: this node does not lead, or has not begun to
-	groups  map[string]*coordinated
-	changed chan struct{} // closed when term changes
-	modelAt firn.Position // of the definitions that groups follows; 0: none
+	mu       sync.Mutex
+	term     uint64        // 0: this node does not lead, or has not begun to
+	termHead firn.Position // the head when the term began
+	groups   map[string]*coordinated
+	changed  chan struct{} // closed when term changes
+	modelAt  firn.Position // of the definitions that groups follows; 0: none
 }
 
 // coordinated is a group and its coordinator.
@@ -109,6 +110,7 @@ func (c *coordinators) setTerm(term uint64) map[string]*coordinated {
 	previous := c.groups
 	close(c.changed)
 	c.modelAt = 0
+	c.termHead, _ = c.replica.Engine.Head()
 	c.term, c.groups, c.changed = term, make(map[string]*coordinated), make(chan struct{})
 	return previous
 }
@@ -155,7 +157,7 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
 				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
 				IsCurrent: c.watchSelection(), Bypasses: c.service.bypassCheck(c.replica.Engine, d.Name), Counting: c.counting, Sampling: c.sampling,
-				TestClock: c.service.options.TestClock,
+				TestClock: c.service.options.TestClock, Inherited: progress.Created <= c.termHead,
 			})}
 			c.groups[d.Name] = g
 		} else if g.version != d.Version || !g.hasTypesOf(&settings) {

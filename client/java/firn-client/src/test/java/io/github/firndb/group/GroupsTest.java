@@ -59,6 +59,18 @@ class GroupsTest {
   }
 
   @Test
+  void paceAndHoldChangeOnlyIfTheyDiffer() {
+    Group group = Group.named("pace").stream("order-1");
+    assertThat(writes(group.rate("100/60s").concurrency(3))).isTrue();
+    assertThat(writes(group.rate("100/m").skipHidden(false).hold(Duration.ofDays(7)))).isFalse();
+    assertThat(writes(group.hold(Duration.ofDays(1)))).isTrue();
+    assertThat(writes(group.rate("100/60s").concurrency(3).hold(Duration.ofDays(1)))).isFalse();
+    assertThat(writes(group.rate("none"))).isTrue();
+    assertThat(writes(group.concurrency(0).skipHidden(true))).isTrue();
+    assertThat(writes(group.rate("none").concurrency(0).skipHidden(true))).isFalse();
+  }
+
+  @Test
   void bypassTypesChangeOnlyIfTheyDiffer() {
     Group group = Group.named("bypass").stream("order-1");
     assertThat(writes(group.bypassTypes("TimedOut", "Cancelled"))).isTrue();
