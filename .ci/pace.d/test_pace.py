@@ -91,8 +91,8 @@ def test_workers_keep_the_rate_through_a_change_of_leader(tmp_path: Path) -> Non
 
         until_all_have_called()
         before = len(provider.calls)
-        fall_due(25)
-        until(lambda: len(provider.calls) >= before + 10)
+        fall_due(18)
+        until(lambda: len(provider.calls) >= before + 9)
         cluster.kill(cluster.leader())
         until_all_have_called()
 

@@ -249,7 +249,7 @@ func paceAndHoldFields(g *firn.Group) []output.Field {
 	}
 	return []output.Field{
 		output.Text("rate", times.FormatRate(g.Rate)), output.Number("concurrency", g.Concurrency),
-		output.Text("on_hidden", onHidden), output.Text("hold", times.FormatSpan(group.HoldOf(g))),
+		output.Text("on_hidden", onHidden), output.Text("hold", group.HoldOf(g).String()),
 	}
 }
 

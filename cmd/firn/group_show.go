@@ -37,7 +37,11 @@ func runGroupShow(s *session, name string) error {
 		return err
 	}
 	if g := &info.Group; group.IsPaced(g) && !g.Paused && info.Consumers > 0 && info.Lag > info.InFlight+info.Retrying {
-		_, _ = fmt.Fprintf(s.err, "firn: note: events wait for their turn, because the group delivers %s\n", group.DescribePace(g))
+		why := group.DescribePace(g)
+		if info.InFlight < uint64(g.Concurrency) {
+			why += "; after a change of leader or a lost connection, slots stay taken for one lease"
+		}
+		_, _ = fmt.Fprintln(s.err, "firn: note: events wait for their turn, because the group delivers", why)
 	}
 	fields := s.groupInfoFields(&info)
 	if s.print.Extended() {

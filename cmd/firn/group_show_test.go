@@ -56,6 +56,29 @@ func TestGroupShowListsUnsettledEvents(t *testing.T) {
 	}
 }
 
+func TestGroupShowNamesThePace(t *testing.T) {
+	t.Parallel()
+	ctx, o := t.Context(), startNodes(t, 1)
+	db, err := client.Dial(ctx, o.addr, client.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	for i := range 3 {
+		o.want(exitDone, "", "append", fmt.Sprint("order-", i), "--type", "Paid")
+	}
+	o.want(exitDone, "", "group", "create", "mail", "--category", "order", "--rate", "1/h")
+	consumer, err := db.Consume(ctx, "mail", 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = consumer.Close() })
+	for range consumer.Deliveries(ctx) {
+		o.want(exitDone, "events wait for their turn, because the group delivers at most 1/h", "group", "show", "mail")
+		break
+	}
+}
+
 func wantUnsettled(t *testing.T, o *overTCP, want ...string) {
 	t.Helper()
 	var shown struct{ Unsettled []jsonapi.UnsettledEvent }

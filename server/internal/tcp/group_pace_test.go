@@ -3,6 +3,7 @@
 package tcp_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -57,6 +58,42 @@ func TestPaceNeedsTheUpgrade(t *testing.T) {
 	for _, err := range []error{created, updated, deployed} {
 		if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "finish the upgrade") {
 			t.Errorf("got %v", err)
+		}
+	}
+}
+
+func TestNewLeaderKeepsThePace(t *testing.T) {
+	t.Parallel()
+	nodes := realNodes(t, 3)
+	db := nodes.Dial()
+	appendTo(t, db, "a", "b")
+	groups := []firn.Group{
+		{Name: "rate", All: true, Rate: firn.Rate{Events: 1, Per: time.Hour}},
+		{Name: "concurrency", All: true, Concurrency: 1, Lease: time.Hour},
+	}
+	delivers := func(name string, wait time.Duration) bool {
+		u, err := db.Consume(t.Context(), name, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = u.Close() })
+		ctx, cancel := context.WithTimeout(t.Context(), wait)
+		defer cancel()
+		for _, err := range u.Deliveries(ctx) {
+			return err == nil
+		}
+		return false
+	}
+	for _, g := range groups {
+		if _, err := db.CreateGroup(t.Context(), g); err != nil || !delivers(g.Name, patience) {
+			t.Fatalf("the new group %s delivers nothing (%v)", g.Name, err)
+		}
+	}
+	nodes.Stop(nodes.AwaitLeader())
+	nodes.AwaitLeader()
+	for _, g := range groups {
+		if delivers(g.Name, 300*time.Millisecond) {
+			t.Errorf("the new leader exceeds the %s", g.Name)
 		}
 	}
 }

@@ -2223,6 +2223,10 @@ components:
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: Also deliver the `$erased` events of the streams that the group follows. The default is false}
         bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
+        rate: {type: string, description: 'The most deliveries to all consumers together in any period, such as `5/s` or `30/10s`. The default is `none`'}
+        concurrency: {type: integer, description: 'The most unsettled deliveries of all consumers together. The default is 0, which is no limit'}
+        hidden: {type: string, description: '`deliver` (the default) or `skip` the events that are deleted, truncated or expired before they are handled'}
+        hold: {$ref: "#/components/schemas/Duration"}
     GroupInfo:
       type: object
       required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume, hidden]
@@ -2240,8 +2244,9 @@ components:
         consumers: {type: integer, description: An HTTP worker is counted while it is waiting for deliveries or holds any}
         delivered_per_second: {type: number, description: Deliveries per second over the last minute}
         settled_per_second: {type: number, description: Answers per second over the last minute}
+        held: {$ref: "#/components/schemas/Hold"}
         may_consume: {type: boolean, description: 'The caller may take deliveries, replay, drop and rewind'}
-        hidden: {type: integer, description: 'Events that were deleted, truncated or expired before the group handled them'}
+        hidden: {type: integer, description: 'Events that the group has passed, because they were hidden or removed'}
         paused: {type: boolean, description: The group delivers nothing until it is resumed}
         checkpoint: {type: integer, description: 'The position after which a new filter applies. It is set only if the group is further than the position that it has passed, as it is while an earlier event is in flight or being retried'}
         waiting_events: {type: integer, description: The number of events that are waiting for a parked event. They are not part of the lag}
@@ -2268,6 +2273,10 @@ components:
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: Also deliver the `$erased` events of the streams that the group follows. The default is false}
         bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
+        rate: {type: string, description: 'The most deliveries to all consumers together in any period, such as `5/s` or `30/10s`. The default is `none`'}
+        concurrency: {type: integer, description: 'The most unsettled deliveries of all consumers together. The default is 0, which is no limit'}
+        hidden: {type: string, description: '`deliver` (the default) or `skip` the events that are deleted, truncated or expired before they are handled'}
+        hold: {$ref: "#/components/schemas/Duration"}
     Head:
       type: object
       required: [position, open, history]
@@ -2276,6 +2285,16 @@ components:
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         history: {type: string, format: uuid}
         checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
+    Hold:
+      type: object
+      required: [kind, name, events, bytes, since, until]
+      properties:
+        kind: {type: string, description: 'What needs them: `group`'}
+        name: {type: string}
+        events: {type: integer}
+        bytes: {type: integer}
+        since: {type: string, format: date-time, description: When the first of them was hidden}
+        until: {type: string, format: date-time, description: 'From then on, a scavenge removes that event'}
     Idle:
       type: object
       required: [parked, retrying]
