@@ -27,12 +27,12 @@ func testPauseAndRewind(u user) {
 
 func testRedeliver(u user) {
 	last := u.write("again-1", `{"n":1}`, `{"n":2}`, `{"n":3}`)
-	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: "again", Category: "again", BypassTypes: []string{"TimedOut"}}))
+	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: "again", Category: "again", BypassTypes: []string{"TimedOut"}, Concurrency: 9}))
 	u.acknowledge("again", "Noted", "Noted", "Noted")
 	consumer, err := u.db.Consume(u.Context(), "again", 1)
 	u.must(nil, err)
 	defer consumer.Close()
-	u.get("group?name=again").has("Bypass typesTimedOut", "boss tcp").follow("Redeliver…").is(http.StatusOK).has("Count the events")
+	u.get("group?name=again").has("Bypass typesTimedOut", "At most 9 at once", "held for up to 7 days", "boss tcp").follow("Redeliver…").is(http.StatusOK).has("Count the events")
 
 	u.write("again-2", `{"n":0}`)
 	const form = "redeliver?group=again&"

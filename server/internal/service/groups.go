@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -66,6 +67,9 @@ func (s *Service) admitPace(ctx context.Context, r *Replica, g *firn.Group) erro
 	_, _ = s.coordinator(ctx, g.Name)
 	return nil
 }
+
+// GroupHold is [group.HoldOf].
+func GroupHold(g *firn.Group) time.Duration { return group.HoldOf(g) }
 
 type olderCallerKey struct{}
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/service"
@@ -31,7 +30,7 @@ func groupOf(g *firn.Group) jsonapi.Group {
 		DeliverySettings: jsonapi.DeliverySettings{
 			Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
 			Lease: g.Lease, RetryMin: g.RetryMin, RetryMax: g.RetryMax, Erasures: erasures,
-			BypassTypes: bypassTypes, Hidden: "deliver", Hold: group.HoldOf(g),
+			BypassTypes: bypassTypes, Hidden: "deliver", Hold: service.GroupHold(g),
 		},
 	}
 	if g.Rate.Events > 0 {
