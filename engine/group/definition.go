@@ -36,6 +36,9 @@ func WithDefaults(g firn.Group) firn.Group {
 	if g.RetryMax == 0 {
 		g.RetryMax = max(retryMaxDefault, g.RetryMin)
 	}
+	if g.Extra != "" { // as KurrentDB's clients expect
+		g.SkipHidden, g.Hold = true, 0
+	}
 	if g.Hold == holdDefault && !g.SkipHidden {
 		g.Hold = 0
 	}
@@ -177,7 +180,7 @@ func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
 		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures, g.Paused,
-		g.BypassTypes, g.Rate.Events, g.Rate.Per.Microseconds(), g.Concurrency, g.SkipHidden, g.Hold.Microseconds(), g.Lost,
+		g.BypassTypes, g.Rate.Events, g.Rate.Per.Microseconds(), g.Concurrency, g.SkipHidden && g.Extra == "", g.Hold.Microseconds(), g.Lost,
 	})
 	if err != nil {
 		panic(err) // strings and numbers

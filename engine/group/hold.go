@@ -15,9 +15,6 @@ import (
 // HoldKind is the kind of a group's [firn.Hold].
 const HoldKind = "group"
 
-// skipsHidden reports whether a group gets only visible events, as KurrentDB's clients expect.
-func skipsHidden(g *firn.Group) bool { return g.SkipHidden || g.Extra != "" }
-
 // Holder returns what holds a group's unsettled events, unless it skips hidden ones. Its types must be
 // those that events are stored with. It goes by the stored progress, so it works on any node.
 func Holder(e *engine.Engine, g firn.Group) (_ hold.Holder, holds bool) {
@@ -29,7 +26,7 @@ func Holder(e *engine.Engine, g firn.Group) (_ hold.Holder, holds bool) {
 		}
 		return err
 	}
-	return hold.Holder{Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), Find: find}, found && !skipsHidden(&g)
+	return hold.Holder{Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), Find: find}, found && !g.SkipHidden
 }
 
 // holdSearch finds the hidden events that a group has not settled. It begins with the progress and

@@ -24,7 +24,7 @@ type reader struct {
 
 func newReader(e *engine.Engine, g *firn.Group, now func() time.Time) *reader {
 	rd := &reader{engine: e, group: g.Name, now: now}
-	rd.skipsHidden.Store(skipsHidden(g))
+	rd.skipsHidden.Store(g.SkipHidden)
 	return rd
 }
 

@@ -47,7 +47,14 @@ func (x *crossing) createGroup() {
 	if x.model.streams[s.stream].tombstoned {
 		s.stream = x.stream()
 	}
-	g.outlook = newOutlook(x.model, s, "admin")
+	g.outlook = &outlook{selection: s, holds: g.doors[0] != byKurrent}
+	if g.outlook.holds {
+		g.outlook.hiddenAtStart = map[int]bool{}
+		for _, e := range x.model.events {
+			g.outlook.hiddenAtStart[e.number] = !x.model.visible(e)
+		}
+	}
+	g.lookAgain(x.model)
 	r := x.route(x.userFor(s.scope()), g.doors...)
 	x.say("%v creates the group %v", r, g)
 	err := x.call(r, func(d crossingDoor) error { return d.createGroup(x.ctx, g.name, s) }, firn.ErrAlreadyExists)
@@ -188,6 +195,34 @@ func (x *crossing) rewindGroup() {
 		_, err := x.nodes.admin.Rewind(x.ctx, g.storedName, firn.StartPoint(), false)
 		return err
 	})
-	g.outlook, g.answers = newOutlook(x.model, g.outlook.selection, "admin"), map[int]firn.Outcome{}
-	g.rewound = true
+	g.lookAgain(x.model)
+	g.answers, g.rewound = map[int]firn.Outcome{}, true
+}
+
+// lookAgain begins the outlook of a group that is at the start.
+func (g *modelGroup) lookAgain(m *storeModel) {
+	o := newOutlook(&storeModel{}, g.outlook.selection, "admin")
+	o.holds, o.hiddenAtStart = g.outlook.holds, g.outlook.hiddenAtStart
+	o.observe(m)
+	g.outlook = o
+}
+
+// checkKept checks the first revisions that a scavenge has kept. They include each hidden event that a
+// group is sure to get, and begin with one that it may get.
+func (x *crossing) checkKept(kept map[string]int) {
+	for _, e := range x.model.events {
+		must, may := false, false
+		for _, g := range x.model.groups {
+			if g.outlook.holds && !x.model.visible(e) && g.answers[e.number] != firn.Ack && g.outlook.isOwedToGroup(x.model, e) {
+				must, may = must || !g.outlook.excused[e.number], true
+			}
+		}
+		first, isHeld := kept[e.stream]
+		if must && (!isHeld || e.revision < first) {
+			x.fail("the scavenge has removed %v, which a group has not settled", e)
+		}
+		if isHeld && e.revision == first && !may {
+			x.fail("the scavenge has kept %v, which no group needs", e)
+		}
+	}
 }

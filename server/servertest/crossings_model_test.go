@@ -156,10 +156,11 @@ func (m *storeModel) change(stream string, change firn.Life) {
 }
 
 // scavenge keeps hidden events from coming back when a limit is raised.
-func (m *storeModel) scavenge() {
+func (m *storeModel) scavenge(kept map[string]int) {
 	m.scavengedAfter = len(m.events)
 	for _, e := range m.events {
-		if s := m.streams[e.stream]; !m.visible(e) {
+		first, isHeld := kept[e.stream]
+		if s := m.streams[e.stream]; !m.visible(e) && (!isHeld || e.revision < first) {
 			s.floor, s.scavenged = max(s.floor, e.revision+1), max(s.scavenged, e.revision+1)
 			m.streams[e.stream] = s
 		}

@@ -4,6 +4,7 @@ package servertest_test
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"path/filepath"
 	"sync"
@@ -134,30 +135,39 @@ func (x *crossing) head() firn.Position {
 	return head
 }
 
-// scavenge scavenges or purges. Its first progress shows that it is in the log. The nodes remove
+// scavenge scavenges or purges. It waits only until that is in the log. The nodes remove
 // the events during the following steps, whose results must not depend on how far they are.
 func (x *crossing) scavenge() {
 	purges, admin := x.oneIn(2), x.nodes.admin
 	x.say("a scavenge; with a purge: %t", purges)
-	logged := make(chan error, 1)
-	report := func(err error) {
-		select {
-		case logged <- err:
-		default:
-		}
-	}
-	progress := func(_, _ uint64) { report(nil) }
+	id, ended := firn.NewID(), make(chan error, 1)
 	x.nodes.background.Go(func() {
 		var err error
 		if purges {
-			_, err = admin.Purge(x.t.Context(), firn.NewID(), progress)
+			_, err = admin.Purge(x.t.Context(), id, nil)
 		} else {
-			_, err = admin.Scavenge(x.t.Context(), firn.NewID(), progress)
+			_, err = admin.Scavenge(x.t.Context(), id, nil)
 		}
-		report(err)
+		ended <- err
 	})
-	x.expect(<-logged)
-	x.model.scavenge()
+	var record struct {
+		Kept struct{ Streams map[string]int }
+	}
+	x.await("the scavenge was in the log", func() bool {
+		hasEnded := len(ended) > 0
+		for e, err := range admin.Read(x.ctx, firn.Query{Stream: firn.ScavengesStream}) {
+			if err == nil && e.ID == id {
+				return x.expect(json.Unmarshal(e.Data, &record))
+			}
+			hasEnded = hasEnded && !isPassing(err)
+		}
+		if hasEnded {
+			x.fail("the scavenge is not in the log: %v", <-ended)
+		}
+		return false
+	})
+	x.checkKept(record.Kept.Streams)
+	x.model.scavenge(record.Kept.Streams)
 }
 
 func (x *crossing) transferLeadership() {

@@ -21,6 +21,7 @@ type outlook struct {
 	// A subscriber that has these gets hidden events too, or else ends with ErrMissed.
 	hiddenAtStart map[int]bool
 	acceptsMissed bool
+	holds         bool // it is a group's, which gets truncated events too
 }
 
 // newOutlook begins an outlook. Until the model changes, it allows exactly one answer.
@@ -41,7 +42,10 @@ func (o *outlook) observe(m *storeModel) {
 		n := e.number
 		matched, visible, readable := m.matches(o.selection, e), m.visible(e), m.users[o.user].covers(e.stream)
 		isOwed := visible
-		if s := m.streams[e.stream]; o.hiddenAtStart != nil {
+		if s := m.streams[e.stream]; o.holds {
+			visible = o.isOwedToGroup(m, e)
+			isOwed = visible
+		} else if o.hiddenAtStart != nil {
 			isOwed = !o.hiddenAtStart[n] && !s.tombstoned
 			visible = isOwed && e.revision >= s.truncated
 			isOwed = isOwed && (!o.acceptsMissed || e.revision >= max(s.truncated, s.scavenged))
@@ -51,6 +55,11 @@ func (o *outlook) observe(m *storeModel) {
 		o.readable[n] = o.readable[n] || readable
 		o.excused[n] = o.excused[n] || !matched || !isOwed || !readable
 	}
+}
+
+func (o *outlook) isOwedToGroup(m *storeModel, e modelEvent) bool {
+	s := m.streams[e.stream]
+	return m.visible(e) || o.holds && !o.hiddenAtStart[e.number] && !s.tombstoned && e.revision >= s.scavenged
 }
 
 // checkAllowed fails if an event must not have been given, and returns it as the model has it.
@@ -101,7 +110,7 @@ func (x *crossing) checkSequence(o *outlook, next int, got []givenEvent) int {
 func (x *crossing) checkPresent(o *outlook, got givenEvent) modelEvent {
 	x.t.Helper()
 	e := x.checkAllowed(o, got)
-	if !x.model.visible(e) {
+	if !o.isOwedToGroup(x.model, e) {
 		x.fail("was given a hidden event: %v", e)
 	}
 	if names := x.model.typesOf(e); got.typ != names[len(names)-1] {

@@ -167,6 +167,19 @@ func values() []struct {
 		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0, nil}, {300, 1_772_000_000_000_001, 2, nil}}), func(b []byte) (any, error) {
 			return keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
 		}},
+		{"scavenged-kept", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0, nil}, {300, 1_772_000_000_000_001, 0, &command.Kept{
+			Cutoff:     command.Cutoff{Position: 298, Micros: 1_772_000_000_000_001},
+			Categories: map[string]command.Cutoff{"cart": {Position: 50, Micros: 1_771_000_000_000_000}}, Streams: map[string]uint64{"order-1": 3},
+		}}}), func(b []byte) (any, error) {
+			all, err := keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
+			if err != nil {
+				return nil, err
+			}
+			return *all[len(all)-1].Kept, nil
+		}},
+		{"holds", keys.AppendHoldsBegan(nil, command.Cutoff{Position: 77, Micros: 1_772_000_000_000_000}), func(b []byte) (any, error) {
+			return keys.ParseHoldsBegan(keys.Meta(keys.MetaHolds), b)
+		}},
 		{"group-progress", progress.Append(nil), func(b []byte) (any, error) {
 			g, err := groups.ParseProgress(groups.ProgressKey("mail"), b)
 			if err != nil {

@@ -14,6 +14,7 @@ import (
 // HidingStore is what [CompareHiding] reads.
 type HidingStore interface {
 	Events
+	Status(ctx context.Context, address string) (wire.ClusterStatus, error)
 	Groups(ctx context.Context) ([]firn.Group, error)
 	Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]

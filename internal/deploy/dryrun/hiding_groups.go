@@ -7,18 +7,27 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/shell"
 )
 
-// findUnhandled counts the hidden events that each group has yet to handle.
+// findUnhandled counts the hidden events that groups have yet to handle, and would not get.
 func (c *hidingComparison) findUnhandled(ctx context.Context) error {
 	groups, err := c.db.Groups(ctx)
+	if err != nil || len(groups) == 0 {
+		return err
+	}
+	status, err := c.db.Status(ctx, "")
+	if err != nil {
+		return err
+	}
+	allLose := status.Version < command.VersionHolds || c.hiding.Life == firn.Tombstone{}
 	for _, g := range groups {
-		if follows := func(stream string) bool { return followsStream(&g, stream) }; c.touches(follows) {
+		if follows := func(stream string) bool { return followsStream(&g, stream) }; (allLose || g.SkipHidden) && c.touches(follows) {
 			c.try("group "+g.Name, c.countUnhandled(ctx, g.Name, follows))
 		}
 	}
-	return err
+	return nil
 }
 
 func followsStream(g *firn.Group, stream string) bool {

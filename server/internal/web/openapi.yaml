@@ -2241,6 +2241,10 @@ components:
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: Also deliver the `$erased` events of the streams that the group follows. The default is false}
         bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
+        rate: {type: string, description: 'The most deliveries to all consumers together in any period, such as `5/s` or `30/10s`. The default is `none`'}
+        concurrency: {type: integer, description: 'The most unsettled deliveries of all consumers together. The default is 0, which is no limit'}
+        hidden: {type: string, description: '`deliver` (the default) or `skip` the events that are deleted, truncated or expired before they are handled'}
+        hold: {$ref: "#/components/schemas/Duration"}
     GroupInfo:
       type: object
       required: [group, passed, head, lag, lag_exact, lag_seconds, in_flight, retrying, parked, waiting_streams, consumers, delivered_per_second, settled_per_second, may_consume, hidden]
@@ -2287,6 +2291,10 @@ components:
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: Also deliver the `$erased` events of the streams that the group follows. The default is false}
         bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
+        rate: {type: string, description: 'The most deliveries to all consumers together in any period, such as `5/s` or `30/10s`. The default is `none`'}
+        concurrency: {type: integer, description: 'The most unsettled deliveries of all consumers together. The default is 0, which is no limit'}
+        hidden: {type: string, description: '`deliver` (the default) or `skip` the events that are deleted, truncated or expired before they are handled'}
+        hold: {$ref: "#/components/schemas/Duration"}
     Head:
       type: object
       required: [position, open, history]
