@@ -221,7 +221,7 @@ func TestHandWritten(t *testing.T) {
 		value  any
 		fields int
 	}{
-		{firn.Query{}, 20}, {firn.Condition{}, 6}, {firn.MatchItem{}, 3}, {firn.Command{}, 5}, {firn.Write{}, 6}, {firn.ScheduleOp{}, 12},
+		{firn.Query{}, 22}, {firn.Condition{}, 6}, {firn.MatchItem{}, 3}, {firn.Command{}, 5}, {firn.Write{}, 6}, {firn.ScheduleOp{}, 12},
 		{firn.Recurrence{}, 5}, {firn.Appended{}, 9}, {firn.Written{}, 6}, {firn.Delivery{}, 5}, {firn.Token{}, 2}, {firn.Settlement{}, 4},
 		{firn.ViewUsed{}, 5}, {firn.Truncate{}, 1}, {firn.Limits{}, 3}, {firn.Metadata{}, 1}, {firn.Delete{}, 0}, {firn.Tombstone{}, 0},
 		{wire.Append{}, 2}, {wire.AppendAt{}, 2}, {wire.AppendHistory{}, 2}, {wire.Write{}, 5}, {wire.ScheduleOp{}, 2}, {wire.Appended{}, 7},

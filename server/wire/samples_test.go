@@ -292,6 +292,13 @@ func samples() []sample {
 			Members:   []wire.PurgedMember{{ID: "n1"}, {ID: "n2", Left: "it does not answer"}},
 		}},
 		{"subscribe", 26, &wire.Subscribe{Credit: 2 << 20, Query: firn.Query{Category: "order", From: firn.PositionPoint(70003), TypePrefixes: []string{"Order"}, History: otherID}}},
+		{"subscribe-began", 26, &wire.Subscribe{Credit: 1, Query: firn.Query{All: true, From: firn.PositionPoint(18)}, Began: firn.Beginning{Position: 8577, Time: someTime}, AcceptMissed: true}},
+		{"marks-began", 26, &wire.Marks{Marks: []firn.Mark{{Kind: firn.Checkpoint, At: 17, History: otherID, Time: earlyTime, Began: firn.Beginning{Position: 8577, Time: someTime}}}}},
+		{"scavenged-held", 25, &wire.Scavenged{Position: 70003, Time: someTime, Holds: []firn.Hold{{Kind: "group", Name: "billing", Events: 2, Bytes: 300, Since: earlyTime, Until: someTime}}, Lost: []string{"group mail: 1 event"}}},
+		{"group-info-paced", 34, &wire.GroupInfo{Info: firn.GroupInfo{
+			Group: firn.Group{Name: "billing", All: true, Rate: firn.Rate{Events: 5, Per: time.Second}, Concurrency: 2, Hold: time.Hour, Lost: "1 event"},
+			Held:  &firn.Hold{Kind: "group", Name: "billing", Events: 2, Bytes: 300, Since: earlyTime, Until: someTime},
+		}}},
 		{"subscribe-stream", 27, &wire.Subscribe{Credit: 1, Query: firn.Query{Stream: "order-42", From: firn.RevisionPoint(3), Types: []string{"OrderPaid"}}}},
 		{"marks", 26, &wire.Marks{Marks: []firn.Mark{
 			{Kind: firn.Checkpoint, At: 70100, History: otherID},

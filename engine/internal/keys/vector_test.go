@@ -165,14 +165,23 @@ func values() []struct {
 		{"removed-without-digests", blank.Append(nil, removedKey), readRemoved},
 		{"removed-with-types", typed.Append(nil, removedKey), readRemoved},
 		{"scavenged", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0, nil}, {300, 1_772_000_000_000_001, 2, nil}}), func(b []byte) (any, error) {
-			return keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
+			type plain struct {
+				Position     firn.Position
+				Time, Shared uint64
+			}
+			all, err := keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
+			var shown []plain
+			for _, s := range all {
+				shown = append(shown, plain{s.Position, uint64(s.Time), s.Shared})
+			}
+			return shown, err
 		}},
 		{"scavenged-kept", keys.AppendScavenges(nil, []keys.Scavenge{{77, 1_772_000_000_000_000, 0, nil}, {300, 1_772_000_000_000_001, 0, &command.Kept{
 			Cutoff:     command.Cutoff{Position: 298, Micros: 1_772_000_000_000_001},
 			Categories: map[string]command.Cutoff{"cart": {Position: 50, Micros: 1_771_000_000_000_000}}, Streams: map[string]uint64{"order-1": 3},
 		}}}), func(b []byte) (any, error) {
 			all, err := keys.ParseScavenges(keys.Meta(keys.MetaScavenged), b)
-			if err != nil {
+			if err != nil || all[len(all)-1].Kept == nil {
 				return nil, err
 			}
 			return *all[len(all)-1].Kept, nil

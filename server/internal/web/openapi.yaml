@@ -1902,6 +1902,7 @@ components:
         bucket: {$ref: "#/components/schemas/Bucket"}
         last_backup: {type: string, format: date-time, description: When a node last served a one-off backup}
         tasks: {type: array, items: {$ref: "#/components/schemas/Task"}, description: 'All background tasks on the node that served the request, and the failing tasks on the other nodes'}
+        holds: {type: array, items: {$ref: "#/components/schemas/Hold"}, description: The hidden events that scavenges leave. Shown to operators}
     Column:
       type: object
       required: [name, type]
@@ -2270,6 +2271,7 @@ components:
         waiting_events: {type: integer, description: The number of events that are waiting for a parked event. They are not part of the lag}
         waiting_estimated: {type: boolean, description: That number is from an earlier or incomplete count}
         progress_hidden: {type: boolean, description: 'The caller has `define`, but may neither read nor consume the group''s streams. All positions, counts and rates are then 0, and mean nothing'}
+        lost: {type: string, description: The events that a scavenge has removed before the group settled them. It delivers nothing until it is resumed}
     GroupList:
       type: object
       required: [groups]
