@@ -34,6 +34,9 @@ func (f *feed) apply(ctx context.Context, items []item) (done int, err error) {
 			return 0, err
 		}
 	}
+	if err := f.forViewsOfSQLite(ctx, tx, hideView); err != nil {
+		return 0, err
+	}
 	t := newTx(tx, f.database(), f.guarded, f.set.number, f.set.tables)
 	guarded := false
 	for i := range items {
@@ -64,6 +67,9 @@ func (f *feed) apply(ctx context.Context, items []item) (done int, err error) {
 			return 0, err
 		}
 	}
+	if err := f.forViewsOfSQLite(ctx, tx, unhideView); err != nil {
+		return 0, err
+	}
 	if err := tx.Commit(); err != nil {
 		return 0, err // if it was committed after all, the next try finds that the checkpoint has moved, and the run starts again
 	}
@@ -80,6 +86,11 @@ func (f *feed) advance(ctx context.Context, tx *sql.Tx, from, upTo firn.Position
 	}
 	if !mine {
 		return errMoved
+	}
+	if from == 0 {
+		if _, err := tx.ExecContext(ctx, upsertStart, f.p.Name, f.set.number, f.start.history.String(), int64(f.start.head), f.start.began.String()); err != nil {
+			return err
+		}
 	}
 	return st.save(ctx, tx, f.set, upTo)
 }

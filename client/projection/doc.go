@@ -53,8 +53,8 @@
 // the table firn_projections_failed ([Runner.Failed]), and the projection
 // continues after it.
 //
-// An event that could not be upcast fails in the same way, with a firn.ErrProgram,
-// unless the projection has an OnFault. Correct the upcaster and run again.
+// At an event that could not be upcast, Run returns a firn.ErrProgram, even with
+// SetAside. Correct the upcaster and run again.
 //
 // Only what the event itself causes is held against it: an error of the handler,
 // or a value that the database refuses. A database that is full, locked or not

@@ -29,6 +29,7 @@ type feed struct {
 	inbox   *inbox
 	run     firn.ID
 	once    bool // return when the set serves
+	start   start
 
 	// Owned by the goroutine of fill.
 	set      *set          // as this run left it
@@ -63,26 +64,43 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 	others.Go(func() { stop(f.pulse(ctx)) })
 
 	if err := r.patiently(ctx, func() (err error) {
-		f.stamp, err = loadStamp(ctx, r.db, s)
+		if f.stamp, err = loadStamp(ctx, r.db, s); err == nil {
+			f.start, err = loadStart(ctx, r.db, s)
+		}
 		return err
 	}); err != nil {
 		return err
 	}
 	f.inbox = newInbox(s.position, f.stamp, r.o.BatchEvents, r.o.BatchBytes)
-	history, head, err := f.begin(ctx)
+	end, err := f.firstMark(ctx, firn.EndPoint())
 	if err != nil {
 		return err
 	}
+	if s.position == 0 {
+		first, err := f.firstMark(ctx, firn.StartPoint())
+		if err != nil {
+			return err
+		}
+		s.history, f.start = end.History, start{end.History, max(end.At, first.Began.Position), first.Began}
+	} else if f.start.history != end.History { // a restore reuses positions
+		f.start = start{}
+	}
+	from, head := s.history, end.At
 	f.head = head
 	shown.lead(head)
-	if s.history.IsZero() {
-		s.history = history
-	}
-	from := s.history
 	others.Go(func() { f.read(ctx, from, head) })
 	err = f.loop(ctx)
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
+	}
+	if errors.Is(err, firn.ErrMissed) {
+		err = fmt.Errorf("projection %s has missed events; rebuild it, or set its Query.AcceptMissed: %w", s.name, err)
+	}
+	if s.state == building && (errors.Is(err, firn.ErrMissed) || errors.Is(err, ErrUnhandled)) {
+		if f.start.head == 0 { // a set without its start also stops for what was removed before
+			err = errMoved
+		}
+		return errors.Join(err, drop(ctx, r.db, s)) // or the next rebuild would continue it, and stop here again
 	}
 	return err
 }

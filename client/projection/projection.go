@@ -49,10 +49,6 @@ type Projection struct {
 	On        map[string]Handler
 	Otherwise Handler
 
-	// OnFault, if set, handles the events that could not be upcast, which are as they are
-	// stored. Without it such an event fails, with its Fault as the error.
-	OnFault Handler
-
 	// OnLife, if set, handles changes to a stream as a whole: delete, tombstone,
 	// truncate, limits, metadata.
 	OnLife func(ctx context.Context, tx *Tx, mark firn.Mark, info Info) error
@@ -60,6 +56,10 @@ type Projection struct {
 	// OnErasure, if set, is told that events of a stream were erased, so that it can remove
 	// what the tables hold of them. For a whole stream, OnLife then gets its tombstone.
 	OnErasure func(ctx context.Context, tx *Tx, mark firn.Mark, info Info) error
+
+	// Ignore lets the tables keep what was erased or deleted. Otherwise the runner returns
+	// [ErrUnhandled] at such a change of events that it has applied, unless a handler gets the change.
+	Ignore Removals
 }
 
 // Handler updates the tables for an event. What it does through tx becomes
@@ -130,12 +130,6 @@ func (p Projection) check() (Projection, []error) {
 // handler returns the handler for an event, or nil. One for a name that a renamed
 // event had before still works.
 func (p *Projection) handler(e *firn.Event) Handler {
-	switch {
-	case e.Fault != nil && p.OnFault != nil:
-		return p.OnFault
-	case e.Fault != nil: // whatever its type, which the upcaster might have changed
-		return func(context.Context, *Tx, firn.Event, Info) error { return e.Fault }
-	}
 	for typ := range e.Types() {
 		if h := p.On[typ]; h != nil {
 			return h

@@ -13,24 +13,26 @@ import (
 // asks whether there is more. It affects only the delay, never what is applied.
 const tornWait = 10 * time.Millisecond
 
-// begin returns the store's history and head. It learns them from the first
-// mark of a subscription that starts at the end.
-func (f *feed) begin(ctx context.Context) (history firn.ID, head firn.Position, err error) {
+// firstMark returns the mark with which a new subscription starts, or zero if that starts with an
+// event. At the end, the mark has the store's history and head.
+func (f *feed) firstMark(ctx context.Context, from firn.Point) (firn.Mark, error) {
 	q := f.p.Query
-	q.From = firn.EndPoint()
+	q.From = from
 	for failures := 1; ; failures++ {
 		for message, err := range f.source.Subscribe(ctx, q) {
-			if err != nil {
-				if transient(err) == nil {
-					return firn.ID{}, 0, err
-				}
+			switch {
+			case err != nil && transient(err) == nil:
+				return firn.Mark{}, err
+			case err != nil:
 				f.shown.hinder(err)
-			} else if message.Mark != nil && message.Mark.Kind == firn.CaughtUp {
-				return message.Mark.History, message.Mark.At, nil
+			case message.Mark != nil:
+				return *message.Mark, nil
+			case from.Kind() == firn.PointStart:
+				return firn.Mark{}, nil
 			}
 		}
 		if err := sleep.For(ctx, f.o.backoff(failures)); err != nil {
-			return firn.ID{}, 0, err
+			return firn.Mark{}, err
 		}
 	}
 }
@@ -57,6 +59,7 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 		} else if at > 0 {
 			q.From = firn.PositionPoint(at + 1)
 		}
+		q.Began = f.beganFor(at)
 		var failed error
 		for message, err := range f.source.Subscribe(ctx, q) {
 			if failed = err; failed != nil {
@@ -71,6 +74,14 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 					continue
 				}
 				next = item{mark: &firn.Mark{Kind: firn.Checkpoint, At: next.event.Position, History: history, Time: next.event.Time}} // its position was passed nevertheless
+			}
+			if next.mark != nil {
+				failed = f.checkRemoval(ctx, next.mark)
+			} else if next.event.Fault != nil { // a node of Firn 0.6 sends the event, and no error
+				failed = next.event.Fault
+			}
+			if failed != nil {
+				break
 			}
 			if err := f.inbox.put(ctx, next); err != nil {
 				return
@@ -101,6 +112,14 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 	}
 }
 
+// beganFor returns the beginning that belongs to a checkpoint.
+func (f *feed) beganFor(checkpoint firn.Position) firn.Beginning {
+	if checkpoint >= f.start.head {
+		return firn.Beginning{}
+	}
+	return f.start.began
+}
+
 // reached returns the point to subscribe from where there is no checkpoint. A
 // projection may start at a point that is still in the future, and a
 // subscription from a position or revision may not.
@@ -108,10 +127,10 @@ func reached(from firn.Point, head firn.Position) firn.Point {
 	switch from.Kind() {
 	case firn.PointPosition:
 		return firn.PositionPoint(min(from.Position(), head+1))
-	case firn.PointRevision:
-		return firn.StartPoint()
+	case firn.PointMoment:
+		return from
 	}
-	return from
+	return firn.PositionPoint(1) // with a history, this resumes at the set's start
 }
 
 // early reports whether an event is before the start of the projection. That
@@ -135,6 +154,7 @@ func early(from firn.Point, e *firn.Event) bool {
 func (f *feed) mend(ctx context.Context, last item) error {
 	q := f.p.Query
 	q.From, q.CheckpointTime = firn.PositionPoint(last.event.Position+1), last.event.Time
+	q.Began = f.beganFor(last.event.Position)
 	end := last.appendEnd()
 	for message, err := range f.source.Subscribe(ctx, q) {
 		switch {

@@ -56,6 +56,8 @@ func (r *Runner) Progress() Progress {
 //
 // Other errors: firn.ErrOtherHistory if the store was restored, recovered or
 // rolled back to a point before the checkpoint (call [Runner.Rebuild]);
+// firn.ErrMissed if events were truncated or scavenged before the runner read them;
+// [ErrUnhandled]; firn.ErrProgram at an event that could not be upcast;
 // firn.ErrInvalid if it would create tables, and a type looks misspelt;
 // [*HandlerError]; and errors of the source and the database that retries did not cure.
 func (r *Runner) Run(ctx context.Context) error {

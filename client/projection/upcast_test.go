@@ -29,20 +29,9 @@ func (s notUpcast) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.M
 }
 
 func TestFailedUpcast(t *testing.T) {
-	s, p := notUpcast{filled(t)}, counting(everything)
-	r := run(t, runner(t, connect(t, database(t)), s, p, settingAside(quick)))
-	if n := passed(t, r.Runner, 30); n != 1 {
-		t.Fatalf("%d events are set aside", n)
-	}
-
-	err := run(t, runner(t, connect(t, database(t)), s, p, quick)).failure(t)
-	var failed *projection.HandlerError
-	if !errors.As(err, &failed) || failed.Position != 14 || !errors.Is(err, firn.ErrProgram) {
-		t.Errorf("the runner returned %v", err)
-	}
-
-	p.OnFault = func(context.Context, *projection.Tx, firn.Event, projection.Info) error { return errUnreadable }
-	if err := run(t, runner(t, connect(t, database(t)), s, p, quick)).failure(t); !errors.Is(err, errUnreadable) {
-		t.Errorf("with OnFault the runner returned %v", err)
+	s, db := notUpcast{filled(t)}, connect(t, database(t))
+	err := run(t, runner(t, db, s, counting(everything), settingAside(quick))).failure(t)
+	if at := number(t, db, `SELECT position FROM firn_projections`); at >= 14 || !errors.Is(err, firn.ErrProgram) {
+		t.Errorf("the runner returned %v at position %d", err, at)
 	}
 }

@@ -74,3 +74,23 @@ func refuseUsedViews(ctx context.Context, tx *sql.Tx, tables []string) error {
 	}
 	return fmt.Errorf("%w; write {%s} instead of %s", errUsedView, view, view)
 }
+
+// SQLite looks for a name among the temporary views first. A statement that uses this one fails, and
+// its error quotes the remedy. An authorizer would need a particular driver.
+const (
+	hideView   = `CREATE TEMP VIEW "%[1]s" AS SELECT * FROM "%[1]s is the view of the tables that serve; write {%[1]s} instead of %[1]s"`
+	unhideView = `DROP VIEW temp."%s"`
+)
+
+// forViewsOfSQLite runs a statement for the view of each table, while the views show another set.
+func (f *feed) forViewsOfSQLite(ctx context.Context, tx *sql.Tx, format string) error {
+	if f.set.state != building || f.database() != sqlite {
+		return nil
+	}
+	for _, table := range f.set.tables {
+		if _, err := tx.ExecContext(ctx, fmt.Sprintf(format, table)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

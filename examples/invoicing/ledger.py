@@ -19,7 +19,10 @@ def create_table(tx: Connection, tables: Tables) -> None:
     tx.execute(f"CREATE TABLE {tables['ledger']} ({columns}, PRIMARY KEY (invoice, revision))")
 
 
-LEDGER = firn.Projection[Connection]("ledger", category="invoice", tables=["ledger"], setup=create_table)
+# The books keep the amounts of a deleted invoice.
+LEDGER = firn.Projection[Connection](
+    "ledger", category="invoice", tables=["ledger"], setup=create_table, ignore=["deletes"]
+)
 
 
 def book[E](tx: Connection, event: firn.Event[E], tables: Tables, amount: Decimal) -> None:

@@ -32,7 +32,8 @@ var orders = projection.Projection{
 		"OrderShipped":   becomes("shipped"),
 		"OrderCancelled": becomes("cancelled"),
 	},
-	OnLife: removed,
+	OnLife:    removed,
+	OnErasure: erased,
 }
 
 type orderPlaced struct {
@@ -56,6 +57,12 @@ func becomes(state string) projection.Handler {
 		_, err := tx.ExecContext(ctx, `UPDATE {orders} SET state = $1, revision = $2 WHERE id = $3`, state, int64(e.Revision), e.Stream)
 		return err
 	}
+}
+
+// erased forgets who has placed an order.
+func erased(ctx context.Context, tx *projection.Tx, mark firn.Mark, _ projection.Info) error {
+	_, err := tx.ExecContext(ctx, `UPDATE {orders} SET customer = '' WHERE id = $1`, mark.Stream)
+	return err
 }
 
 // removed takes orders out whose streams are deleted.

@@ -109,8 +109,7 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
     assert db.decide("bad-1", COUNT, lambda _: events, command_id="bad").repeated
 
     with pytest.raises(firn.ProgramError):
-        next(db.follow("bad-1", strict=True))
-    assert isinstance(next(db.follow("bad-1")), firn.Event)
+        next(item for item in db.follow("bad-1") if isinstance(item, firn.Event))
 
     def work(group: str, strict: bool) -> tuple[list[str], int]:
         stop, handled = threading.Event(), []
@@ -126,7 +125,7 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
 
     assert work("lenient", False) == (["bad-1", "bad-2"], 0)
     assert work("strict", True) == (["bad-2"], 1)
-    assert caplog.text.count("could not be upcast") == 3
+    assert caplog.text.count("could not be upcast") == 2
 
 
 @pytest.mark.parametrize("backwards", [False, True])

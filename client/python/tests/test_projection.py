@@ -21,7 +21,14 @@ from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
 import firn
 from firn import Event, Firn, NewEvent, Projection, Tables
-from firn.projection import HandlerError, ProjectionError, SupersededError, _runner, _statements
+from firn.projection import (
+    HandlerError,
+    ProjectionError,
+    SupersededError,
+    UnhandledError,
+    _runner,
+    _statements,
+)
 from firn.projection.psycopg import Psycopg
 from firn.projection.sqlite import SQLite
 
@@ -382,16 +389,107 @@ def test_erasures_and_changes_reach_their_handlers(bench: Bench, db: Firn, name:
     assert (counts(bench), seen) == ({"b": 1, "c": 1}, ["tombstone a", "delete b"])
 
 
-def test_an_erasure_without_a_handler_warns_unless_the_tables_are_younger(
-    bench: Bench, db: Firn, name: str, caplog: pytest.LogCaptureFixture
+def personal(db: Firn, category: str) -> None:
+    rules = [{"type": type, "subject": category, "replace": {"/name": ""}} for type in ("Counted", "Other")]
+    db.declare_upcaster(category, {"upcaster": category, "category": category, "personal": rules})
+
+
+REMOVALS: dict[str, Callable[[Firn, str], object]] = {
+    "delete": lambda db, name: db.delete(f"{name}-a"),
+    "delete of other types": lambda db, name: db.delete(f"{name}-o"),
+    "delete of a second life": lambda db, name: db.delete(f"{name}-d"),
+    "tombstone": lambda db, name: db.tombstone(f"{name}-a"),
+    "truncation": lambda db, name: db.truncate(f"{name}-a", before=firn.Revision(2)),
+    "subject": lambda db, name: db.erase(subject=f"{name}:Counted", accept_findings=True),
+    "subject in other types": lambda db, name: db.erase(subject=f"{name}:Other", accept_findings=True),
+    "stream": lambda db, name: db.erase(stream=f"{name}-a"),
+    "stream that was tombstoned": lambda db, name: db.erase(stream=f"{name}-t"),
+}
+
+
+@pytest.mark.parametrize(
+    ("removal", "ignore", "remedy"),
+    [
+        ("delete", ["erasures"], "on_change"),
+        ("delete", ["deletes"], None),
+        ("delete of other types", [], None),
+        ("delete of a second life", [], None),
+        ("tombstone", ["erasures"], "on_change"),
+        ("truncation", [], None),
+        ("subject", ["deletes"], "on_erasure"),
+        ("subject", ["erasures"], None),
+        ("subject in other types", [], None),
+        ("stream", ["deletes"], "on_erasure"),
+        ("stream", ["erasures"], None),
+        ("stream that was tombstoned", [], None),
+    ],
+)
+def test_it_stops_at_a_removal_of_what_it_has_applied(
+    bench: Bench, db: Firn, name: str, removal: str, ignore: list[str], remedy: str | None
 ) -> None:
-    bench.start(counting(bench, name))
-    bench.wait_for(add(db, name, "ab"))
-    db.erase(stream=f"{name}-a")
-    bench.wait_for(db.head())
-    assert len(warnings(caplog)) == 1 and "has no on_erasure" in caplog.text
+    personal(db, name)
+    add(db, name, "dt")
+    db.delete(f"{name}-d")
+    db.tombstone(f"{name}-t")
+    db.append(NewEvent(f"{name}-o", "Other"), NewEvent(f"{name}-d", "Other"))
+    for type in "Other", "Counted", "Other":
+        db.append(NewEvent(f"{name}-a", type, {"name": type * 3}, tags=[f"{name}:{type}"]))
+    projection = counting(bench, name, ignore=ignore)
+    runner = bench.start(projection)
+    bench.wait_for(add(db, name, "b"))
+    REMOVALS[removal](db, name)
+    later = add(db, name, "b")
+    if remedy is None:
+        bench.wait_for(later)
+        assert counts(bench) == {"a": 1, "b": 2}
+        return
+    for stopped in runner, bench.start(projection):
+        with pytest.raises(UnhandledError, match=f"stream '{name}-a'; rebuild.*{remedy}"):
+            stopped.ended.result(60)
+    with pytest.raises(firn.TimedOutError):
+        bench.wait_for(later, 0.05)
+    bench.db.rebuild_projection(projection, bench.database)
+    assert counts(bench) == {"b": 2} | ({"a": 1} if removal == "subject" else {})
+
+
+@on("sqlite3", "psycopg-asyncio")
+def test_it_stops_at_events_that_it_has_missed(bench: Bench, db: Firn, name: str) -> None:
+    runner = bench.start(counting(bench, name))
+    bench.wait_for(add(db, name, "a"))
+    runner.end()
+    later = add(db, name, "aaa")
+    db.truncate(f"{name}-a", before=firn.Revision(3))
+    with pytest.raises(firn.MissedError, match=f'accept_missed=True.*revisions 1 to 2 of stream "{name}-a"'):
+        bench.db.project(counting(bench, name), bench.database)
+    with pytest.raises(firn.TimedOutError):
+        bench.wait_for(later, 0.05)
+    bench.start(counting(bench, name, accept_missed=True))
+    bench.wait_for(later)
+    assert counts(bench) == {"a": 2}
+
+
+@both_databases
+@pytest.mark.parametrize("meanwhile", ["nothing", "the start is lost", "a delete"])
+def test_an_interrupted_build_passes_older_removals(
+    bench: Bench, db: Firn, name: str, meanwhile: str
+) -> None:
+    for streams in "a", "b", "cdde":
+        add(db, name, streams)
+    db.delete(f"{name}-c")
+    db.truncate(f"{name}-d", before=firn.Revision(1))
+    db.erase(stream=f"{name}-e")
+    failing = counting(bench, name, lambda event, _: ["fail"] if event.stream[-1] == "b" else [])
+    with pytest.raises(HandlerError):
+        bench.db.rebuild_projection(failing, bench.database)
+    assert bench.sql("SELECT stream FROM counts_1") == [("a",)]
+    if meanwhile == "the start is lost":  # as if Firn 0.6 had begun it
+        bench.sql("DELETE FROM firn_projections_starts")
+    if meanwhile == "a delete":
+        db.delete(f"{name}-a")
+        with pytest.raises(UnhandledError):
+            bench.db.rebuild_projection(counting(bench, name), bench.database)
     bench.db.rebuild_projection(counting(bench, name), bench.database)
-    assert (counts(bench), len(warnings(caplog))) == ({"b": 1}, 1)
+    assert counts(bench) == {"b": 1, "d": 1} | ({} if meanwhile == "a delete" else {"a": 1})
 
 
 class Base(DeclarativeBase):

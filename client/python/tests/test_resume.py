@@ -1,6 +1,8 @@
 """The time of a checkpoint, by which a node notices a rollback of all disks."""
 
 from datetime import timedelta
+from itertools import takewhile
+from typing import Any
 
 import httpx
 import pytest
@@ -48,3 +50,24 @@ def test_later_pages_send_the_time(route: str) -> None:
         else:
             list(db.read())
     assert sent == [None, TIME]
+
+
+def test_a_checkpoint_remembers_what_was_hidden_at_the_start(db: firn.Firn, name: str) -> None:
+    def types(**options: Any) -> list[str]:
+        items = takewhile(lambda item: type(item) is not firn.CaughtUp, db.follow(category=name, **options))
+        return [item.type for item in items if isinstance(item, firn.Event)]
+
+    db.append(firn.NewEvent(f"{name}-1", "First"), firn.NewEvent(f"{name}-0", "Old"))
+    db.delete(f"{name}-0")  # it ends a page
+    db.append(firn.NewEvent(f"{name}-2", "Gone"), firn.NewEvent(f"{name}-3", "Kept"))
+    db.delete(f"{name}-2")
+    token = next(item.token for item in db.follow(category=name) if isinstance(item, firn.Checkpoint))
+    db.delete(f"{name}-3")
+    assert types(checkpoint=token)[-1:] == ["Kept"] and "Gone" not in types(checkpoint=token)
+
+    db.append(firn.NewEvent(f"{name}-4", "Cut"), firn.NewEvent(f"{name}-4", "Last"))
+    db.truncate(f"{name}-4", before=firn.Revision(1))
+    with pytest.raises(firn.MissedError) as missed:
+        types(checkpoint=token)
+    assert missed.value.stream == f"{name}-4"
+    assert types(checkpoint=token, accept_missed=True)[-2:] == ["Kept", "Last"]

@@ -249,6 +249,11 @@ export class IncompleteError extends FirnError {
   declare erasure: Erasure;
 }
 
+/** Events of `stream` were truncated or scavenged before a subscription or a group got them. */
+export class MissedError extends FirnError {
+  static override readonly kind = "missed";
+}
+
 const classes: (typeof FirnError)[] = [
   InternalError,
   InvalidError,
@@ -276,6 +281,7 @@ const classes: (typeof FirnError)[] = [
   ProgramError,
   DeletedSinceError,
   IncompleteError,
+  MissedError,
 ];
 
 /** Returns the error of a problem document or a `failure` message. Other text is a proxy's. */

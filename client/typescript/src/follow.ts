@@ -22,8 +22,8 @@ export interface FollowOptions<N extends string = string> extends Selection<N>, 
   checkpointTime?: Date;
   from?: Point;
   pageSize?: number;
-  /** Throw at an event that could not be upcast. Otherwise it comes, with a warning on the console. */
-  strict?: boolean;
+  /** Continue past events that were truncated or scavenged first, instead of throwing `MissedError`. */
+  acceptMissed?: boolean;
 }
 
 export interface StreamChange {
@@ -78,6 +78,7 @@ export async function* follow<E extends EventShape>(
     "checkpoint-time": options.checkpointTime ? formatTime(options.checkpointTime) : undefined,
     limit: pageSize,
     erasures: options.erasures,
+    "accept-missed": options.acceptMissed || undefined,
   };
   let caughtUp = false;
   const call = { path: "follow", params, points: checkpoint === undefined ? [options.from] : [] };
@@ -88,10 +89,7 @@ export async function* follow<E extends EventShape>(
       const page = await poll();
       for (const wire of page.events) {
         const event = typed(events, decodeEvent(wire));
-        if (event.fault) {
-          if (options.strict) throw faultOf(event);
-          console.warn("firn: %s", faultOf(event).message);
-        }
+        if (event.fault) throw faultOf(event); // a node of Firn 0.6 sends the event, and no error
         yield { kind: "event", event };
         if (signal?.aborted) return;
       }
@@ -99,7 +97,7 @@ export async function* follow<E extends EventShape>(
       if (page.next !== params.from || page.caught_up !== caughtUp) {
         caughtUp = page.caught_up;
         const position = Number(page.next.slice(1)) - 1;
-        const token = `${position}-${page.history}`;
+        const token = `${position}-${page.history}${page.began ? `-${page.began}` : ""}`;
         const time = page.checkpoint_time ? { time: exactDate(page.checkpoint_time) } : {};
         yield { kind: "checkpoint", checkpoint: token, position, caughtUp, ...time };
       }
@@ -118,13 +116,14 @@ export function decodeChange({
   return { kind: "change", ...decode<StreamChange>({ change, ...rest }) };
 }
 
-/** A checkpoint is written like the id of a server-sent event: POSITION-HISTORY. */
+/** A checkpoint is written like the id of a server-sent event: POSITION-HISTORY[-BEGAN]. */
 function after(checkpoint: string): Wire {
-  const [, position, history] = /^(\d+)-([0-9a-f-]{36})$/.exec(checkpoint) ?? [];
+  const [, position, history, began] =
+    /^(\d+)-([0-9a-f-]{36})(?:-(\d+\.\d+))?$/.exec(checkpoint) ?? [];
   if (history === undefined) {
     throw new InvalidError(
       `${JSON.stringify(checkpoint)} is not a valid checkpoint; pass one that follow yielded`,
     );
   }
-  return { from: `@${Number(position) + 1}`, history };
+  return { from: `@${Number(position) + 1}`, history, began };
 }

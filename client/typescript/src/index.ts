@@ -27,6 +27,7 @@ export {
   IncompleteError,
   InternalError,
   InvalidError,
+  MissedError,
   NoSpaceError,
   NotFoundError,
   NotLeaderError,

@@ -62,7 +62,7 @@ export const optionsOf = {
   } satisfies Known<ReadOptions>,
   follow: {
     ...{ ...selection, ...call, ...paged },
-    ...{ checkpoint: text, checkpointTime: any, strict: flag, erasures: flag },
+    ...{ checkpoint: text, checkpointTime: any, acceptMissed: flag, erasures: flag },
   } satisfies Known<FollowOptions & { erasures: boolean }>,
   work: {
     ...{ concurrency: number, batch: number, signal, strict: flag, onError: callback },

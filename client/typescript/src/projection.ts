@@ -14,7 +14,12 @@ import type { Session } from "./session.js";
 import type { CallOptions, EventShape } from "./types.js";
 
 export type { ProjectionDefinition, ProjectionHandler, Tables } from "./projection/definition.js";
-export { HandlerError, ProjectionError, SupersededError } from "./projection/errors.js";
+export {
+  HandlerError,
+  ProjectionError,
+  SupersededError,
+  UnhandledError,
+} from "./projection/errors.js";
 export { waitFor };
 
 /** Keeps tables in your own PostgreSQL up to date. The client's `events` type its handlers. */

@@ -6,9 +6,10 @@ export interface Resumable {
   next: string;
   history: string;
   checkpoint_time?: string;
+  began?: string;
 }
 
 /** Returns the parameters for the next page. */
-export function afterPage(page: Resumable): Wire {
-  return { from: page.next, history: page.history, "checkpoint-time": page.checkpoint_time };
+export function afterPage({ next, history, checkpoint_time, began }: Resumable): Wire {
+  return { from: next, history, "checkpoint-time": checkpoint_time, began };
 }

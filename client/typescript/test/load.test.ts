@@ -101,10 +101,7 @@ test("a failed upcast is not passed in silence", async (t) => {
   await upcast("bad", "{n: (.n|tonumber)}");
   assert.equal((await decide()).repeated, true);
 
-  await assert.rejects(firn.follow({ stream, strict: true }).next(), ProgramError);
-  const warn = t.mock.method(console, "warn", () => {});
-  assert.equal((await firn.follow({ stream }).next()).value?.kind, "event");
-  assert.equal(warn.mock.callCount(), 1);
+  await assert.rejects(all(firn.follow({ stream })), ProgramError);
 
   for (const strict of [false, true]) {
     const group = `strict-${strict}`;

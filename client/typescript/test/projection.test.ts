@@ -10,6 +10,7 @@ import {
   Firn,
   type FirnWarning,
   field,
+  MissedError,
   OtherHistoryError,
   type Recorded,
 } from "@firndb/client";
@@ -19,6 +20,7 @@ import {
   type ProjectionDefinition,
   type ProjectionHandler,
   SupersededError,
+  UnhandledError,
   waitFor,
 } from "@firndb/client/projection";
 import { startFirn } from "@firndb/client/testing";
@@ -471,18 +473,103 @@ test("it continues after a stamp of Go", async (t) => {
   assert.deepEqual(await counts(), { a: 2, b: 1, c: 1 });
 });
 
-test("an erasure reaches its handler, or warns unless the tables are younger", async (t) => {
+const removals = {
+  delete: (firn, name) => firn.delete(`${name}-a`),
+  "delete of other types": (firn, name) => firn.delete(`${name}-o`),
+  "delete of a second life": (firn, name) => firn.delete(`${name}-d`),
+  tombstone: (firn, name) => firn.tombstone(`${name}-a`),
+  truncation: (firn, name) => firn.truncate(`${name}-a`, { before: 2 }),
+  subject: (firn, name) => firn.erase({ subject: `${name}:Counted` }, { acceptFindings: true }),
+  "subject in other types": (firn, name) =>
+    firn.erase({ subject: `${name}:Other` }, { acceptFindings: true }),
+  stream: (firn, name) => firn.erase({ stream: `${name}-a` }),
+  "stream that was tombstoned": (firn, name) => firn.erase({ stream: `${name}-t` }),
+} satisfies Record<string, (firn: Firn, category: string) => unknown>;
+
+for (const [removal, ignore, remedy] of [
+  ["delete", ["erasures"], "onChange"],
+  ["delete", ["deletes"]],
+  ["delete of other types", []],
+  ["delete of a second life", []],
+  ["tombstone", ["erasures"], "onChange"],
+  ["truncation", []],
+  ["subject", ["deletes"], "onErasure"],
+  ["subject", ["erasures"]],
+  ["subject in other types", []],
+  ["stream", ["deletes"], "onErasure"],
+  ["stream", ["erasures"]],
+  ["stream that was tombstoned", []],
+] as const) {
+  test(`it ${remedy ? "stops at" : "passes"} a removal: ${removal}, ignoring [${ignore}]`, async (t) => {
+    const { add, category, counting, counts, firn, start, wait } = await prepare(t);
+    const rule = (type: string) => ({ type, subject: category, replace: { "/name": "" } });
+    const personal = ["Counted", "Other"].map(rule);
+    await firn.declareUpcaster(category, { upcaster: category, category, personal });
+    await add("dt");
+    await firn.delete(`${category}-d`);
+    await firn.tombstone(`${category}-t`);
+    await firn.append([..."od"].map((s) => ({ stream: `${category}-${s}`, type: "Other" })));
+    for (const type of ["Other", "Counted", "Other"]) {
+      const event = { type, data: { name: type.repeat(3) }, tags: [`${category}:${type}`] };
+      await firn.append(`${category}-a`, [event]);
+    }
+    const run = start(counting({ ignore }));
+    await wait(await add("b"));
+    await removals[removal](firn, category);
+    const later = await add("b");
+    if (!remedy) {
+      await wait(later);
+      return assert.deepEqual(await counts(), { a: 1, b: 2 });
+    }
+    const message = new RegExp(`stream "${category}-a"; rebuild.*${remedy}`);
+    await assert.rejects(run.ended, message);
+    await assert.rejects(counting({ ignore }).run(), UnhandledError);
+    await assert.rejects(wait(later, 50), /it is at position/);
+    await counting({ ignore }).rebuild();
+    assert.deepEqual(await counts(), removal === "subject" ? { a: 1, b: 2 } : { b: 2 });
+  });
+}
+
+test("it stops at events that it has missed", async (t) => {
+  const { add, category, counting, counts, firn, start, wait } = await prepare(t);
+  const run = start(counting());
+  await wait(await add("a"));
+  await run.end();
+  const later = await add("aaa");
+  await firn.truncate(`${category}-a`, { before: 3 });
+  await assert.rejects(counting().run(), (error) => {
+    return error instanceof MissedError && /acceptMissed.*revisions 1 to 2/.test(error.message);
+  });
+  await assert.rejects(wait(later, 50), /it is at position/);
+  start(counting({ acceptMissed: true }));
+  await wait(later);
+  assert.deepEqual(await counts(), { a: 2 });
+});
+
+for (const meanwhile of ["nothing", "the start is lost", "a delete"]) {
+  test(`an interrupted build passes older removals; meanwhile: ${meanwhile}`, async (t) => {
+    const { add, category, counting, counts, firn, sql } = await prepare(t);
+    for (const streams of ["a", "b", "cdde"]) await add(streams);
+    await firn.delete(`${category}-c`);
+    await firn.truncate(`${category}-d`, { before: 1 });
+    await firn.erase({ stream: `${category}-e` });
+    const failing = counting({ also: (_, { stream }) => assert.ok(!stream.endsWith("b")) });
+    await assert.rejects(failing.rebuild(), HandlerError);
+    assert.deepEqual(await sql("SELECT stream FROM counts_1"), [["a"]]);
+    if (meanwhile === "the start is lost") await sql("DELETE FROM firn_projections_starts");
+    if (meanwhile === "a delete") {
+      await firn.delete(`${category}-a`);
+      await assert.rejects(counting().rebuild(), UnhandledError);
+    }
+    await counting().rebuild();
+    assert.deepEqual(await counts(), { b: 1, d: 1, ...(meanwhile === "a delete" ? {} : { a: 1 }) });
+  });
+}
+
+test("erasures and changes reach their handlers", async (t) => {
   const { add, category, counting, counts, firn, start, wait, warnings } = await prepare(t);
-  const silent = start(counting());
-  await wait(await add("abc"));
-  await firn.erase({ stream: `${category}-a` });
-  await wait(await firn.head());
-  await silent.end();
+  await add("bc");
   await counting().rebuild();
-  assert.deepEqual(
-    warnings.map(({ kind }) => kind),
-    ["unhandled_erasure"],
-  );
   const changes: string[] = [];
   start(
     counting({
@@ -493,7 +580,7 @@ test("an erasure reaches its handler, or warns unless the tables are younger", a
   );
   await firn.erase({ stream: `${category}-b` });
   await wait(await firn.head());
-  assert.deepEqual([await counts(), changes, warnings.length], [{ c: 1 }, ["tombstone"], 1]);
+  assert.deepEqual([await counts(), changes, warnings.length], [{ c: 1 }, ["tombstone"], 0]);
 });
 
 test("in place, a version replaces another, and rows of others are not touched", async (t) => {

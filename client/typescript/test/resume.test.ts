@@ -2,7 +2,13 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Firn, InvalidError, OtherHistoryError } from "@firndb/client";
+import {
+  Firn,
+  type FollowOptions,
+  InvalidError,
+  MissedError,
+  OtherHistoryError,
+} from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { all, serve } from "./helpers.js";
 
@@ -47,3 +53,30 @@ for (const route of ["follow", "events"]) {
     assert.deepEqual(sent, [null, time]);
   });
 }
+
+test("a checkpoint remembers what was hidden at the start", async (t) => {
+  const { firn, stop } = await startFirn();
+  t.after(stop);
+  async function types(options: FollowOptions): Promise<string[]> {
+    const seen = [];
+    for await (const item of firn.follow(options)) {
+      if (item.kind === "event") seen.push(item.event.type);
+      if (item.kind === "checkpoint" && item.caughtUp) break;
+    }
+    return seen;
+  }
+  for (const type of ["First", "Gone", "Kept"]) await firn.append(`a-${type}`, [{ type }]);
+  await firn.delete("a-Gone");
+  let checkpoint = "";
+  for await (const item of firn.follow({ pageSize: 1 })) {
+    if (item.kind === "checkpoint") checkpoint = item.checkpoint;
+    if (item.kind === "checkpoint" && item.position > 0) break;
+  }
+  await firn.delete("a-Kept");
+  assert.deepEqual(await types({ checkpoint, pageSize: 1 }), ["Kept"]);
+
+  await firn.append("a-4", [{ type: "Cut" }, { type: "Last" }]);
+  await firn.truncate("a-4", { before: 1 });
+  await assert.rejects(types({ checkpoint }), MissedError);
+  assert.deepEqual(await types({ checkpoint, acceptMissed: true }), ["Kept", "Last"]);
+});

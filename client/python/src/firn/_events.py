@@ -64,7 +64,8 @@ _new, _set = object.__new__, object.__setattr__
 
 def after_page(page: Json) -> Json:
     """Returns the parameters for the next page. They reveal a restore or a rollback of the store."""
-    return {"from": page["next"], "history": page["history"], "checkpoint-time": page.get("checkpoint_time")}
+    checks = {"history": page["history"], "checkpoint-time": page.get("checkpoint_time")}
+    return checks | {"from": page["next"], "began": page.get("began")}
 
 
 def parse_event(event: Json) -> Event:

@@ -68,6 +68,7 @@ def follow[E = Any](
     checkpoint: str | None = None,
     checkpoint_time: datetime | None = None,
     erasures: bool = False,
+    accept_missed: bool = False,
     strict: bool = False,
     stop: Stop | None = None,
 ) -> Iteration[Event[E] | StreamChange | Erased | Checkpoint]:
@@ -76,18 +77,19 @@ def follow[E = Any](
     It begins after `checkpoint`, or without one at `start`. If the store was restored since the
     checkpoint, it raises OtherHistoryError. With the checkpoint's time as `checkpoint_time`, and while
     it runs, it also does so after a rollback of all disks. It yields Erased only with `erasures`.
-    An event with a `fault` is logged and yielded. With `strict`, it raises ProgramError instead.
-    `events` is as in `read`, and implies `strict`.
+    At events that were truncated or scavenged first, it raises MissedError, unless `accept_missed`.
+    It raises ProgramError at an event that could not be upcast. With `strict`, it also does at one that
+    Python cannot parse, which is otherwise logged and yielded. `events` is as in `read`, and implies that.
     Setting `stop` from another thread or task ends the loop, even while it waits for events.
     """
     yield StopOn(stop)
     classes = EventClasses(events)
     params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
-    params["erasures"] = erasures or None
+    params |= {"erasures": erasures or None, "accept-missed": accept_missed or None}
     if checkpoint is not None:
-        if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})", checkpoint)):
+        if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})(?:-(\d+\.\d+))?", checkpoint)):
             raise ValueError(f"{checkpoint!r} is not a valid checkpoint; pass the token of a Checkpoint")
-        params |= {"from": f"@{int(saved[1]) + 1}", "history": saved[2]}
+        params |= {"from": f"@{int(saved[1]) + 1}", "history": saved[2], "began": saved[3]}
     else:
         session.rely_on(start)
     if checkpoint_time is not None:
@@ -101,22 +103,25 @@ def follow[E = Any](
     while True:
         wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
         page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-        parsed = map(parse_event, page["events"])
-        yield Emit(_checked(parsed, strict) if events is UNTYPED else map(classes.decode, parsed))
+        stored = page["events"]
+        yield Emit(
+            _checked(stored, strict) if events is UNTYPED else map(classes.decode, map(parse_event, stored))
+        )
         for change in page["changes"]:
             yield Emit([parse_change(change)])
         params |= after_page(page)
         token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
+        token += f"-{page['began']}" if "began" in page else ""
         time = datetime.fromisoformat(page["checkpoint_time"]) if "checkpoint_time" in page else None
         previous, mark = mark, CaughtUp(token, time) if page["caught_up"] else Checkpoint(token, time)
         if mark != previous:
             yield Emit([mark])
 
 
-def _checked(events: Iterator[Event], strict: bool) -> Iterator[Event]:
-    for event in events:
-        if event.fault is not None:
-            if strict:
+def _checked(events: list[Json], strict: bool) -> Iterator[Event]:
+    for stored in events:
+        if (event := parse_event(stored)).fault is not None:
+            if strict or "fault" in stored:  # a node of Firn 0.6 sends the event, and no error
                 raise fault_of(event)
             log.warning("%s", fault_of(event))
         yield event

@@ -276,6 +276,12 @@ class IncompleteError(FirnError):
     kind = "incomplete"
 
 
+class MissedError(FirnError):
+    """Events of `stream` were truncated or scavenged before a subscription or a group got them."""
+
+    kind = "missed"
+
+
 _BY_KIND = {error.kind: error for error in FirnError.__subclasses__()}
 
 

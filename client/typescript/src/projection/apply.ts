@@ -3,13 +3,12 @@
 // Only the node knows where appends end, and its pages hold whole ones. So after a failure the
 // pages get smaller: what precedes the event is committed, until one append is left to retry.
 
-import type { Erased } from "../follow.js";
 import type { FirnWarning } from "../warnings.js";
 import { describe, isLocked } from "./database.js";
 import type { Item, Plan } from "./definition.js";
 import { HandlerError } from "./errors.js";
 import type { Page } from "./page.js";
-import { namesOf, noHistory, type Sets, type TableSet } from "./sets.js";
+import { namesOf, type Sets, type TableSet } from "./sets.js";
 import { checkPolicies } from "./views.js";
 
 const eventsFirst = 100;
@@ -19,8 +18,6 @@ const handlersMs = 500; // for one page
 export class Applier {
   /** Of the next page. */
   limit = eventsFirst;
-  /** A set that is younger than the erasures up to `head`, and so holds nothing that they erased. */
-  created: { number: number; head: number } | undefined;
   readonly #plan: Plan;
   readonly #sets: Sets;
   readonly #warn: (warning: FirnWarning) => void;
@@ -35,8 +32,6 @@ export class Applier {
 
   /** Returns 0 after a commit. After a handler's failure, it returns how often that event failed. */
   async apply(set: TableSet, page: Page): Promise<number> {
-    const isRestored = set.history !== noHistory && set.history !== page.history;
-    if (isRestored) this.created = undefined; // positions are used again
     const tables = namesOf(set);
     let [done, began, ms] = [0, 0, 0];
     try {
@@ -49,7 +44,6 @@ export class Applier {
           async (client) => {
             began = performance.now();
             for (const item of page.items) {
-              if (item.kind === "erasure") this.#warnIfKept(set, item);
               await this.#plan.handle(client, item, tables);
               tx.checkAwaited();
               if (this.limit === 1) await tx.check(); // so that a failure names the right event
@@ -97,12 +91,5 @@ export class Applier {
     const message = `${failed} ${attempts} times at ${where}; remove the cause and run again to resume there: ${describe(cause)}`;
     const event = { stream, type, position, revision, attempts };
     throw Object.assign(new HandlerError(message, { cause }), event);
-  }
-
-  #warnIfKept(set: TableSet, { position, erasure }: Erased): void {
-    const isYounger = this.created?.number === set.number && position <= this.created.head;
-    if (this.#plan.handlesErasures || isYounger) return;
-    const message = `projection ${this.#plan.name} has no onErasure, so its tables may still hold the values that were erased at position ${position} (erasure ${erasure}); add that handler, and rebuild the projection`;
-    this.#warn({ kind: "unhandled_erasure", message });
   }
 }

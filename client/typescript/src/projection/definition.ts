@@ -17,7 +17,7 @@ import { typed } from "../events.js";
 import type { Erased, Followed, StreamChange } from "../follow.js";
 import type { Session } from "../session.js";
 import { isDurationText, millis } from "../time.js";
-import type { Duration, EventShape, Query, Recorded, TypeName } from "../types.js";
+import type { Duration, EventShape, Query, Recorded, Selection, TypeName } from "../types.js";
 import { selectionParams, type Wire } from "../wire.js";
 
 /** For each table of the projection, the name to put into statements. */
@@ -51,10 +51,14 @@ export interface ProjectionDefinition<
   on?: { [K in E["type"]]?: ProjectionHandler<Recorded<OfType<E, K>>, T> };
   /** Handles all other types, with unchecked data. Without it, they are not read. */
   otherwise?: ProjectionHandler<Recorded, T>;
-  /** Removes erased values. Without it, each erasure gives a warning. */
+  /** Removes erased values. */
   onErasure?: ProjectionHandler<Erased, T>;
   /** Handles deletions, truncations and other changes of a whole stream. */
   onChange?: ProjectionHandler<StreamChange, T>;
+  /** Without this or its handler, an erasure or a delete of applied events stops the runner. */
+  ignore?: readonly ("erasures" | "deletes")[];
+  /** Continue past events that were truncated or scavenged first, instead of throwing `MissedError`. */
+  acceptMissed?: boolean;
   /** How often whatever fails is tried. The default is 8. */
   attempts?: number;
   /** How long a runner may show no sign of life until another takes over. The default is 3 s. */
@@ -78,7 +82,10 @@ export interface Plan {
   filter: Wire;
   /** Those that the handlers and the query name. */
   types: string[];
-  handlesErasures: boolean;
+  /** The selection for one stream. */
+  selection: Pick<Selection, "types" | "query">;
+  /** The removals that have a handler, or are ignored. */
+  passes: { erasures: boolean; deletes: boolean };
   setup: ProjectionDefinition["setup"];
   handle: (tx: PoolClient, item: Item, tables: Tables) => unknown;
 }
@@ -87,6 +94,7 @@ const known: Known<ProjectionDefinition> = {
   ...{ name: text, version: number, category: text, prefix: text, query: queryKind },
   ...{ tables: texts, inPlace: flag, attempts: number, takeover: any, dropAfter: any },
   ...{ setup: callback, on: any, otherwise: callback, onErasure: callback, onChange: callback },
+  ...{ ignore: texts, acceptMissed: flag },
 };
 
 const weekMs = 7 * 86_400_000;
@@ -123,21 +131,32 @@ export function planOf(given: ProjectionDefinition, { events }: Session): Plan {
     throw new Error(`an upcaster has renamed it; add a handler for ${event.type}`);
   }
 
-  const { category, prefix, query } = definition;
+  const { category, prefix, query, ignore = [], acceptMissed } = definition;
+  if (ignore.some((kind) => kind !== "erasures" && kind !== "deletes")) {
+    const advice = 'list "erasures", "deletes" or both';
+    throw new InvalidError(`ignore is ${JSON.stringify(ignore)}; ${advice}`);
+  }
+  const selection = { query, types: otherwise ? undefined : types };
   for (const type of types) {
     if (!query || query.some((item) => !item.types?.length || item.types.includes(type))) continue;
     const message = `projection ${name} has a handler for ${type}, but its query leaves that type out; add it there`;
     throw new InvalidError(message);
   }
   return {
-    ...{ name, tables, inPlace, setup, handle },
+    ...{ name, tables, inPlace, setup, handle, selection },
     types: [...new Set([...types, ...(query ?? []).flatMap((item) => item.types ?? [])])],
     version: count("version", definition.version ?? 1),
     attempts: count("attempts", definition.attempts ?? 8),
     takeoverMs: duration("takeover", definition.takeover ?? 3000),
     dropAfterMs: duration("dropAfter", definition.dropAfter ?? 60_000),
-    filter: selectionParams({ category, prefix, query, types: otherwise ? undefined : types }),
-    handlesErasures: onErasure !== undefined,
+    filter: {
+      ...selectionParams({ category, prefix, ...selection }),
+      "accept-missed": acceptMissed || undefined,
+    },
+    passes: {
+      erasures: onErasure !== undefined || ignore.includes("erasures"),
+      deletes: onChange !== undefined || ignore.includes("deletes"),
+    },
   };
 }
 

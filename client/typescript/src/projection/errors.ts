@@ -11,6 +11,9 @@ export class ProjectionError extends Error {
 /** A higher version has replaced this one. */
 export class SupersededError extends ProjectionError {}
 
+/** Events in the tables were erased or deleted, and the projection has no handler for that. */
+export class UnhandledError extends ProjectionError {}
+
 /** A handler failed in every attempt. `cause` is its last error. */
 export class HandlerError extends ProjectionError {
   declare readonly stream: string;

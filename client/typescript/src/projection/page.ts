@@ -14,6 +14,16 @@ export interface Stamp {
   micros: number;
 }
 
+/** The store before a set got its first event. */
+export interface Start {
+  /** The set holds nothing that was erased or deleted up to here. */
+  head: number;
+  began: string;
+}
+
+/** Of a set that Firn 0.6 began, or after a restore. */
+export const noStart: Start = { head: 0, began: "" };
+
 /** Whole appends, and the checkpoint after them. */
 export interface Page {
   items: Item[];
@@ -21,6 +31,7 @@ export interface Page {
   history: string;
   stamp: Stamp | undefined;
   caughtUp: boolean;
+  start: Start;
 }
 
 export function microsOf(time: string): number {
@@ -36,12 +47,15 @@ function timeOf(micros: number): string {
 export async function readPage(
   transport: Transport,
   selection: Wire,
-  { after, stamp, waits }: { after: number; stamp: Stamp | undefined; waits: boolean },
+  from: { after: number; stamp: Stamp | undefined; start: Start; waits: boolean },
   signal: AbortSignal,
 ): Promise<Page> {
+  const { after, stamp, waits } = from;
+  let start = after === 0 ? { head: await readHead(transport, signal), began: "" } : from.start;
   const params = {
     ...selection,
     erasures: true,
+    began: (after < start.head && start.began) || undefined,
     // A Go runner stamps the last event that it selects, which may be before its checkpoint.
     from: `@${(stamp?.position ?? after) + 1}`,
     "checkpoint-time": stamp && timeOf(stamp.micros),
@@ -51,7 +65,10 @@ export async function readPage(
   const events = page.events.map(decodeEvent).filter(({ position }) => position > after);
   const position = Number(page.next.slice(1)) - 1;
   const time = page.checkpoint_time;
+  if (after === 0 && page.began) start = { head: parseInt(page.began, 10), began: page.began };
+  if (after > 0 && page.history !== selection.history) start = noStart; // a restore reuses positions
   return {
+    start,
     items: [
       ...events.map((event): Item => ({ kind: "event", event })),
       ...page.changes.map(decodeChange),

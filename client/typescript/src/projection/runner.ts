@@ -6,15 +6,16 @@
 // commit that failed may have taken effect.
 
 import type { Pool } from "pg";
-import { FirnError, OtherHistoryError } from "../errors.js";
+import { FirnError, MissedError, OtherHistoryError } from "../errors.js";
 import type { Session } from "../session.js";
 import { pause, waitAtMost } from "../time.js";
 import type { Transport } from "../transport.js";
 import { Applier } from "./apply.js";
 import { describe, isLocked } from "./database.js";
 import type { Plan } from "./definition.js";
-import { Moved, ProjectionError } from "./errors.js";
-import { type Page, readHead, readPage, type Stamp } from "./page.js";
+import { Moved, ProjectionError, UnhandledError } from "./errors.js";
+import { noStart, type Page, readHead, readPage, type Stamp } from "./page.js";
+import { checkRemovals } from "./removals.js";
 import { Replacement } from "./replacement.js";
 import { incomplete, live, lost, noHistory, Sets, type TableSet } from "./sets.js";
 import { checkTypes } from "./types.js";
@@ -46,6 +47,7 @@ export class Runner {
   /** As this run left it. Without it, its row must be read. */
   #set: TableSet | undefined;
   #stamp: Stamp | undefined;
+  #start = noStart;
   #hasCaughtUp = false;
   #isAtHead = false;
   #beatAt = 0;
@@ -133,7 +135,7 @@ export class Runner {
       }
       set = this.#set = { ...set, position: page.position, history: page.history };
     }
-    if (page.position === set.position) this.#stamp = page.stamp;
+    if (page.position === set.position) [this.#stamp, this.#start] = [page.stamp, page.start];
     this.#hasCaughtUp ||= page.caughtUp;
     this.#isAtHead = page.caughtUp;
     if (set.state === "building" && this.#hasCaughtUp) {
@@ -164,6 +166,7 @@ export class Runner {
     }
     this.#claimed = found;
     this.#stamp = await this.#sets.stamp(found);
+    this.#start = await this.#sets.start(found);
     this.#hasCaughtUp = this.#isAtHead = false;
     this.#set = found;
     return found;
@@ -188,7 +191,7 @@ export class Runner {
     }
     const head = await this.#ask(readHead);
     const created = await this.#sets.create(sets, anew);
-    this.#goal = this.#applier.created = { number: created.number, head };
+    this.#goal = { number: created.number, head };
     return created;
   }
 
@@ -201,10 +204,22 @@ export class Runner {
     const history = set.history === noHistory ? undefined : set.history;
     const selection = { ...this.#plan.filter, limit: this.#applier.limit, history };
     const waits = this.#isAtHead && !this.#replacement.paused;
-    const start = { after: set.position, stamp: this.#stamp, waits };
+    const from = { after: set.position, stamp: this.#stamp, start: this.#start, waits };
     try {
-      return await this.#ask((transport, signal) => readPage(transport, selection, start, signal));
+      return await this.#ask(async (transport, signal) => {
+        const page = await readPage(transport, selection, from, signal);
+        await checkRemovals(transport, this.#plan, page, signal);
+        return page;
+      });
     } catch (cause) {
+      const isStuck = cause instanceof MissedError || cause instanceof UnhandledError;
+      if (isStuck && set.state === "building") {
+        await this.#sets.drop(set); // or the next rebuild would continue it, and stop here again
+        if (set.position && !this.#start.head) throw new Moved(); // it may stop for older removals
+      }
+      if (cause instanceof MissedError) {
+        cause.message = `projection ${this.#plan.name} has missed events; rebuild it, or set acceptMissed: ${cause.message}`;
+      }
       if (!(cause instanceof OtherHistoryError)) throw cause;
       if (set.state === "building") {
         await this.#sets.drop(set); // nobody has read it, so it starts again

@@ -5,7 +5,7 @@ Each driver has a module here: `psycopg`, `sqlalchemy` and `sqlite`.
 
 from ._database import AsyncDatabase, Database
 from ._definition import Projection, Tables
-from ._errors import HandlerError, ProjectionError, SupersededError
+from ._errors import HandlerError, ProjectionError, SupersededError, UnhandledError
 
 __all__ = [
     "AsyncDatabase",
@@ -15,4 +15,5 @@ __all__ = [
     "ProjectionError",
     "SupersededError",
     "Tables",
+    "UnhandledError",
 ]

@@ -15,7 +15,7 @@ from ._definition import Item, Projection
 from ._errors import HandlerError, ProjectionError
 from ._host import Tasks, Threads
 from ._page import Page
-from ._sets import BUILDING, NO_HISTORY, Sets, TableSet
+from ._sets import BUILDING, Sets, TableSet
 from ._transaction import describe, is_locked
 from ._views import check_policies
 
@@ -30,14 +30,11 @@ class _Raised(Exception):
 class Applier:
     def __init__(self, host: Threads | Tasks, projection: Projection[Any], sets: Sets) -> None:
         self.limit = _EVENTS_FIRST  # of the next page
-        self.created = 0, 0  # a set that holds nothing from erasures up to a position, being younger
         self._host, self._projection, self._sets = host, projection, sets
         self._failures = Counter[int]()  # by position, until the checkpoint has passed them
 
     async def apply(self, at: TableSet, page: Page) -> int:
         """Returns 0 after a commit. After a handler's failure, it returns how often that event has failed."""
-        if at.history not in (NO_HISTORY, page.history):  # a restore reuses positions
-            self.created = 0, 0
         tables, done, began = at.names, 0, None
         try:
             async with self._sets.transaction() as tx:
@@ -53,8 +50,6 @@ class Applier:
                                 result = handler(tx.own, item, tables)
                                 if pending := self._host.pending(handler, result):
                                     await pending
-                            elif isinstance(item, Erased):
-                                self._warn_of_erasure(at, item)
                             tx.flush()  # or the result would depend on where pages end
                             if self.limit == 1:  # so that a failure names the right event
                                 await tx.check()
@@ -98,14 +93,3 @@ class Applier:
         error.stream, error.type, error.position = item.stream, kind, item.position
         error.revision, error.attempts = revision, attempts
         raise error from cause
-
-    def _warn_of_erasure(self, at: TableSet, erased: Erased) -> None:
-        number, head = self.created
-        if at.number != number or erased.position > head:
-            log.warning(
-                "projection %s has no on_erasure, so its tables may still hold the values that were erased"
-                " at position %d (erasure %s); declare that handler, and rebuild the projection",
-                self._projection.name,
-                erased.position,
-                erased.erasure,
-            )

@@ -2,9 +2,9 @@
 
 import re
 from annotationlib import Format
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from inspect import isasyncgenfunction, isgeneratorfunction, signature
-from typing import Any, LiteralString, TypeForm, overload
+from typing import Any, Literal, LiteralString, TypeForm, overload
 
 from .._classes import declaration_of, is_declared
 from .._decode import alternatives
@@ -33,6 +33,9 @@ class Projection[T = Any]:
     in the order of `tables`. A new version is built beside the old one, in numbered tables. With
     `in_place`, the tables keep their names, and are emptied and filled again instead.
 
+    It stops at an erasure or a delete of events that it has applied, unless it has the handler, or `ignore`
+    lists these. It stops at events that were truncated or scavenged first, unless `accept_missed`.
+
     Whatever fails is tried `attempts` times. Another process takes over after `takeover` seconds
     without a sign of life. Replaced tables are dropped after `drop_after` seconds.
     """
@@ -48,6 +51,8 @@ class Projection[T = Any]:
         prefix: str | None = None,
         query: Query | None = None,
         in_place: bool = False,
+        ignore: Collection[Literal["erasures", "deletes"]] = (),
+        accept_missed: bool = False,
         attempts: int = 8,
         takeover: float = 3,
         drop_after: float = 60,
@@ -59,8 +64,10 @@ class Projection[T = Any]:
             takeover,
             drop_after,
         )
-        self._query = query
-        self._selection = selection(None, category, prefix, query)
+        self.ignore, self._query = frozenset(ignore), query
+        if not self.ignore <= {"erasures", "deletes"}:
+            raise ValueError(f"ignore is {ignore!r}; pass a list with 'erasures', 'deletes' or both")
+        self._selection = selection(None, category, prefix, query) | {"accept-missed": accept_missed or None}
         self._by_type: dict[str, dict[int, tuple[Handler[T, Any, object], EventClasses]]] = {}
         self._others: dict[type, Handler[T, Any, object]] = {}  # by the class of the item
         self._check()
@@ -132,7 +139,7 @@ class Projection[T = Any]:
         return self._declare(Event, "otherwise", handler)
 
     def on_erasure[R = Any](self, handler: Handler[T, Erased, R]) -> Handler[T, Erased, R]:
-        """Declares the handler that removes erased values. Without it, each erasure logs a warning."""
+        """Declares the handler that removes erased values."""
         return self._declare(Erased, "on_erasure", handler)
 
     def on_change[R = Any](self, handler: Handler[T, StreamChange, R]) -> Handler[T, StreamChange, R]:

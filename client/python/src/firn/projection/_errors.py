@@ -11,6 +11,10 @@ class SupersededError(ProjectionError):
     """A higher version has replaced this one."""
 
 
+class UnhandledError(ProjectionError):
+    """Events in the tables were erased or deleted, and the projection has no handler for that."""
+
+
 class HandlerError(ProjectionError):
     """A handler failed in every attempt. `__cause__` is its last error.
 

@@ -25,6 +25,13 @@ class Stamp(NamedTuple):
     micros: int
 
 
+class Start(NamedTuple):
+    """The store before a set got its first event. It is empty if Firn 0.6 began the set, or after a restore."""
+
+    head: int = 0  # the set holds nothing that was erased or deleted up to here
+    began: str = ""
+
+
 @dataclass(frozen=True)
 class Page:
     """Whole appends, and the checkpoint after them."""
@@ -35,6 +42,7 @@ class Page:
     history: str
     stamp: Stamp | None
     caught_up: bool
+    start: Start
 
     def __len__(self) -> int:
         return len(self.events) + len(self.changes)
@@ -49,8 +57,12 @@ def micros_of(time: datetime) -> int:
 
 
 def read_page(
-    session: Session, params: Json, after: int, stamp: Stamp | None, waits: bool
+    session: Session, params: Json, after: int, stamp: Stamp | None, start: Start, waits: bool
 ) -> Operation[Page]:
+    if after == 0:
+        start = Start((yield from read_head(session)))
+    elif after < start.head:
+        params = params | {"began": start.began or None}
     wait = _WAIT_SECONDS if waits else 0
     params = params | {"from": f"@{after + 1}", "erasures": True, "wait": f"{wait}s"}
     if stamp:  # a Go runner stamps the last event that it selects, which may be before its checkpoint
@@ -64,7 +76,11 @@ def read_page(
         if "checkpoint_time" in page
         else None
     )
-    return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"])
+    if after == 0 and "began" in page:
+        start = Start(int(page["began"].partition(".")[0]), page["began"])
+    elif after > 0 and page["history"] != params["history"]:  # a restore reuses positions
+        start = Start()
+    return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"], start)
 
 
 def read_head(session: Session) -> Operation[int]:

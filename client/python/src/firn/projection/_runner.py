@@ -15,13 +15,14 @@ from typing import Any
 from .._effects import Operation
 from .._session import Call, Session, log
 from .._stop import Stop, checked_stop, is_set
-from ..errors import FirnError, OtherHistoryError
+from ..errors import FirnError, MissedError, OtherHistoryError
 from ._apply import Applier
 from ._database import AsyncDatabase, Database
 from ._definition import Projection, Tables
-from ._errors import Moved, ProjectionError
+from ._errors import Moved, ProjectionError, UnhandledError
 from ._host import Tasks, Threads
-from ._page import Page, Stamp, read_head, read_page
+from ._page import Page, Stamp, Start, read_head, read_page
+from ._removals import check_removals
 from ._replacement import Replacement
 from ._sets import BUILDING, LOST, NO_HISTORY, SERVING, Sets, TableSet, live
 from ._transaction import describe, is_locked
@@ -64,6 +65,7 @@ class Runner:
 
         self._set: TableSet | None = None  # as this run left it. None: its row must be read.
         self._stamp: Stamp | None = None
+        self._start = Start()
         self._has_caught_up = self._is_at_head = False
         self._beat_at = 0.0
 
@@ -121,7 +123,7 @@ class Runner:
                 return
             at = self._set = replace(at, position=page.position, history=page.history)
         if page.position == at.position:
-            self._stamp = page.stamp
+            self._stamp, self._start = page.stamp, page.start
         self._has_caught_up, self._is_at_head = self._has_caught_up or page.caught_up, page.caught_up
         if at.state == BUILDING and self._has_caught_up:
             filled = replace(at, history=page.history)
@@ -141,6 +143,7 @@ class Runner:
             found = await self._sets.claim(found)
             log.info("projection %s continues after position %d", self._name, found.position)
         self._claimed, self._stamp = found, await self._sets.stamp(found)
+        self._start = await self._sets.start(found)
         self._set, self._has_caught_up, self._is_at_head = found, False, False
         return found
 
@@ -160,7 +163,7 @@ class Runner:
         head = await self._ask(read_head)
         await self._ask(self._check_types)
         found = await self._sets.create(sets, anew, self._setup)
-        self._goal = self._applier.created = found.number, head
+        self._goal = found.number, head
         log.info("projection %s builds version %d from the first event", self._name, found.version)
         return found
 
@@ -189,9 +192,21 @@ class Runner:
         params = self._filter | {"limit": self._applier.limit, "history": history}
         waits = self._is_at_head and not self._replacement.paused
         try:
-            return await self._ask(
-                lambda session: read_page(session, params, at.position, self._stamp, waits)
+            page = await self._ask(
+                lambda session: read_page(session, params, at.position, self._stamp, self._start, waits)
             )
+            if page.changes:
+                await self._ask(lambda session: check_removals(session, self._projection, page))
+            return page
+        except (MissedError, UnhandledError) as error:
+            if at.state == BUILDING:  # or the next rebuild would continue it, and stop here again
+                await self._sets.drop(at)
+                if at.position and not self._start.head:  # it may stop for what was removed before it
+                    raise Moved from error
+            if isinstance(error, MissedError):
+                remedies = "rebuild it, or declare accept_missed=True"
+                error.args = (f"projection {self._name} has missed events; {remedies}: {error}",)
+            raise
         except OtherHistoryError as error:
             if at.state == BUILDING:  # nobody has read it, so it starts again
                 await self._sets.drop(at)
