@@ -88,7 +88,7 @@ func (f *feed) advance(ctx context.Context, tx *sql.Tx, from, upTo firn.Position
 		return errMoved
 	}
 	if from == 0 {
-		if _, err := tx.ExecContext(ctx, upsertStart, f.p.Name, f.set.number, f.start.history.String(), int64(f.start.head), f.start.began.String()); err != nil {
+		if err := f.start.save(ctx, tx, f.set.startRow(), 0); err != nil {
 			return err
 		}
 	}

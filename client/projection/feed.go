@@ -28,8 +28,8 @@ type feed struct {
 	shown   *state
 	inbox   *inbox
 	run     firn.ID
-	once    bool // return when the set serves
-	start   start
+	once    bool  // return when the set serves
+	start   stamp // see startRow
 
 	// Owned by the goroutine of fill.
 	set      *set          // as this run left it
@@ -65,7 +65,7 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 
 	if err := r.patiently(ctx, func() (err error) {
 		if f.stamp, err = loadStamp(ctx, r.db, s); err == nil {
-			f.start, err = loadStart(ctx, r.db, s)
+			f.start, err = loadStamp(ctx, r.db, s.startRow())
 		}
 		return err
 	}); err != nil {
@@ -81,9 +81,10 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 		if err != nil {
 			return err
 		}
-		s.history, f.start = end.History, start{end.History, max(end.At, first.Began.Position), first.Began}
-	} else if f.start.history != end.History { // a restore reuses positions
-		f.start = start{}
+		s.history, f.start = end.History, stamp{end.At, time.UnixMicro(0)}
+		if !first.Began.IsZero() {
+			f.start = stamp{first.Began.Position, first.Began.Time}
+		}
 	}
 	from, head := s.history, end.At
 	f.head = head
@@ -97,7 +98,7 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 		err = fmt.Errorf("projection %s has missed events; rebuild it, or set its Query.AcceptMissed: %w", s.name, err)
 	}
 	if s.state == building && (errors.Is(err, firn.ErrMissed) || errors.Is(err, ErrUnhandled)) {
-		if f.start.head == 0 { // a set without its start also stops for what was removed before
+		if f.start.time.IsZero() { // a set without its start also stops for what was removed before
 			err = errMoved
 		}
 		return errors.Join(err, drop(ctx, r.db, s)) // or the next rebuild would continue it, and stop here again

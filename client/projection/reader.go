@@ -59,7 +59,7 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 		} else if at > 0 {
 			q.From = firn.PositionPoint(at + 1)
 		}
-		q.Began = f.beganFor(at)
+		q.Began = f.start.began(at)
 		var failed error
 		for message, err := range f.source.Subscribe(ctx, q) {
 			if failed = err; failed != nil {
@@ -75,10 +75,14 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 				}
 				next = item{mark: &firn.Mark{Kind: firn.Checkpoint, At: next.event.Position, History: history, Time: next.event.Time}} // its position was passed nevertheless
 			}
-			if next.mark != nil {
-				failed = f.checkRemoval(ctx, next.mark)
-			} else if next.event.Fault != nil { // a node of Firn 0.6 sends the event, and no error
+			switch {
+			case next.event.Fault != nil: // a node of Firn 0.6 sends the event, and no error
 				failed = next.event.Fault
+			case next.mark == nil:
+			case next.mark.History != history && at < f.start.position:
+				failed = firn.Errorf(firn.ErrOtherHistory, "the store was restored while the tables were being built")
+			default:
+				failed = f.checkRemoval(ctx, next.mark)
 			}
 			if failed != nil {
 				break
@@ -110,14 +114,6 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 			return
 		}
 	}
-}
-
-// beganFor returns the beginning that belongs to a checkpoint.
-func (f *feed) beganFor(checkpoint firn.Position) firn.Beginning {
-	if checkpoint >= f.start.head {
-		return firn.Beginning{}
-	}
-	return f.start.began
 }
 
 // reached returns the point to subscribe from where there is no checkpoint. A
@@ -154,7 +150,7 @@ func early(from firn.Point, e *firn.Event) bool {
 func (f *feed) mend(ctx context.Context, last item) error {
 	q := f.p.Query
 	q.From, q.CheckpointTime = firn.PositionPoint(last.event.Position+1), last.event.Time
-	q.Began = f.beganFor(last.event.Position)
+	q.Began = f.start.began(last.event.Position)
 	end := last.appendEnd()
 	for message, err := range f.source.Subscribe(ctx, q) {
 		switch {

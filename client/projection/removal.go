@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/firndb/firn"
 )
@@ -33,7 +32,7 @@ func (f *feed) checkRemoval(ctx context.Context, m *firn.Mark) error {
 	if m.Kind == firn.ErasureMark && f.p.OnErasure == nil && f.p.Ignore&Erasures == 0 {
 		remedy = "OnErasure, or Ignore: projection.Erasures"
 	}
-	if remedy == "" || m.At <= f.start.head {
+	if remedy == "" || m.At <= f.start.position {
 		return nil
 	}
 	if applied, err := f.mayHaveApplied(ctx, m); err != nil || !applied {
@@ -44,17 +43,19 @@ func (f *feed) checkRemoval(ctx context.Context, m *firn.Mark) error {
 
 // mayHaveApplied follows the stream of a removal as the set did, which also shows deleted events.
 func (f *feed) mayHaveApplied(ctx context.Context, m *firn.Mark) (bool, error) {
-	q := f.p.Query
+	q := f.p.Query.Clone()
 	q.Stream, q.Category, q.All, q.StreamPrefixes, q.AcceptMissed = m.Stream, "", false, nil, false
-	q.From, q.History, q.Began = firn.PositionPoint(1), m.History, f.start.began
+	q.From, q.History, q.Began = firn.PositionPoint(1), m.History, f.start.began(0)
 	_, isTombstone := m.Life.(firn.Tombstone)
 	if isTombstone {
 		q.From = firn.PositionPoint(max(1, m.At-1)) // an erasure comes directly before its tombstone
 	} else if m.Erased != nil && m.Erased.First > 0 {
 		q.From = firn.RevisionPoint(m.Erased.First)
 	}
-	if m.Erased != nil {
-		q.Match = withoutTags(q.Match)
+	for i, item := range q.Match {
+		if m.Erased != nil { // it may have taken the tags
+			q.Match[i] = firn.MatchItem{Types: item.Types, All: len(item.Types) == 0}
+		}
 	}
 	for message, err := range f.source.Subscribe(ctx, q) {
 		e, other := &message.Event, message.Mark
@@ -69,21 +70,10 @@ func (f *feed) mayHaveApplied(ctx context.Context, m *firn.Mark) (bool, error) {
 				return true, nil
 			}
 		case other.Life == firn.Life(firn.Tombstone{}):
-			return other.At > f.start.head, nil // nobody can read its events
+			return other.At > f.start.position, nil // nobody can read its events
 		case other.Kind == firn.CaughtUp, isTombstone && other.Erased != nil && other.Erased.Subject == "":
 			return false, nil
 		}
 	}
 	return true, nil
-}
-
-// withoutTags widens a match to the events from which an erasure has taken its tags.
-func withoutTags(match firn.Match) (wider firn.Match) {
-	if slices.ContainsFunc(match, func(item firn.MatchItem) bool { return len(item.Types) == 0 }) {
-		return nil
-	}
-	for _, item := range match {
-		wider = append(wider, firn.MatchItem{Types: item.Types})
-	}
-	return wider
 }

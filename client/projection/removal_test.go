@@ -172,7 +172,7 @@ func TestInterruptedBuild(t *testing.T) {
 				t.Fatal(err)
 			}
 			if c.losesStart {
-				if _, err := db.Exec(`DELETE FROM firn_projections_starts`); err != nil {
+				if _, err := db.Exec(`DELETE FROM firn_projections_times WHERE set_number < 0`); err != nil {
 					t.Fatal(err)
 				}
 			}

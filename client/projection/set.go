@@ -80,7 +80,7 @@ func (r *Runner) createTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	missing := []string{createSets, createOneServes, createFailed, createStamps, createStarts}
+	missing := []string{createSets, createOneServes, createFailed, createStamps}
 	if kind == postgres {
 		// Only the table's owner may run CREATE INDEX, even if the index exists.
 		var indexes int
@@ -88,7 +88,7 @@ func (r *Runner) createTables(ctx context.Context) error {
 			return err
 		}
 		if indexes > 0 {
-			missing = []string{createFailed, createStamps, createStarts}
+			missing = []string{createFailed, createStamps}
 		}
 	}
 	for _, text := range missing {
@@ -235,12 +235,11 @@ func drop(ctx context.Context, db *sql.DB, s *set) error {
 				return err
 			}
 		}
-		for _, text := range []string{deleteStamp, deleteStart, deleteFailed} {
-			if _, err := tx.ExecContext(ctx, text, s.name, s.number); err != nil {
-				return err
-			}
+		if _, err := tx.ExecContext(ctx, deleteStamp, s.name, s.number); err != nil {
+			return err
 		}
-		return nil
+		_, err := tx.ExecContext(ctx, deleteFailed, s.name, s.number)
+		return err
 	})
 }
 

@@ -26,8 +26,22 @@ const (
 	selectStamp = `SELECT position, micros FROM firn_projections_times WHERE name = $1 AND set_number = $2 AND checkpoint = $3`
 	upsertStamp = `INSERT INTO firn_projections_times (name, set_number, checkpoint, position, micros) VALUES ($1, $2, $3, $4, $5)
 		ON CONFLICT (name, set_number) DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros`
-	deleteStamp = `DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2`
+	deleteStamp = `DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2`
 )
+
+// startRow returns the key of a set's start, which is stored like a stamp, under the negative number.
+//
+// Its position is the store's head before the set got an event: the set holds nothing that was erased or
+// deleted up to there. With a time, it is the subscription's [firn.Beginning]. Firn 0.6 stores none.
+func (s *set) startRow() *set { return &set{name: s.name, number: -s.number} }
+
+// began returns the beginning with which a set that has this start resumes after a position.
+func (st stamp) began(after firn.Position) firn.Beginning {
+	if after >= st.position || st.time.UnixMicro() == 0 {
+		return firn.Beginning{}
+	}
+	return firn.Beginning{Position: st.position, Time: st.time}
+}
 
 // loadStamp returns the stamp of a set's checkpoint, which may have none.
 func loadStamp(ctx context.Context, db *sql.DB, s *set) (found stamp, _ error) {

@@ -25,8 +25,7 @@ func TestStatementsAreShared(t *testing.T) {
 		"releaseSet": releaseSet, "retireSet": retireSet, "serveSet": serveSet, "deleteSet": deleteSet, "deleteFailed": deleteFailed,
 		"markLost": markLost, "selectStamp": selectStamp, "upsertStamp": upsertStamp, "deleteStamp": deleteStamp,
 		"selectUsed": selectUsed, "restrictTables": restrictTables, "replaceView": replaceView, "obeyPolicies": obeyPolicies,
-		"checkPolicies": checkPolicies, "createStarts": createStarts, "selectStart": selectStart, "upsertStart": upsertStart,
-		"deleteStart": deleteStart,
+		"checkPolicies": checkPolicies,
 	} {
 		if got := strings.Join(strings.Fields(own), " "); got != shared.Statements[name] {
 			t.Errorf("%s is\n%s\nbut the other languages have\n%s", name, got, shared.Statements[name])

@@ -483,7 +483,7 @@ def test_an_interrupted_build_passes_older_removals(
         bench.db.rebuild_projection(failing, bench.database)
     assert bench.sql("SELECT stream FROM counts_1") == [("a",)]
     if meanwhile == "the start is lost":  # as if Firn 0.6 had begun it
-        bench.sql("DELETE FROM firn_projections_starts")
+        bench.sql("DELETE FROM firn_projections_times WHERE set_number < 0")
     if meanwhile == "a delete":
         db.delete(f"{name}-a")
         with pytest.raises(UnhandledError):

@@ -92,7 +92,7 @@ test("deep nesting and long integers are read", async () => {
   await answers.return();
 });
 
-test("a failed upcast is not passed in silence", async (t) => {
+test("a failed upcast is not passed in silence", async () => {
   const stream = "bad-1";
   await firn.append(stream, [{ type: "A", data: { n: "x" } }]);
   const decide = () =>

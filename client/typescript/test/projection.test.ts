@@ -556,7 +556,7 @@ for (const meanwhile of ["nothing", "the start is lost", "a delete"]) {
     const failing = counting({ also: (_, { stream }) => assert.ok(!stream.endsWith("b")) });
     await assert.rejects(failing.rebuild(), HandlerError);
     assert.deepEqual(await sql("SELECT stream FROM counts_1"), [["a"]]);
-    if (meanwhile === "the start is lost") await sql("DELETE FROM firn_projections_starts");
+    if (meanwhile === "the start is lost") await sql("DELETE FROM firn_projections_times WHERE set_number < 0");
     if (meanwhile === "a delete") {
       await firn.delete(`${category}-a`);
       await assert.rejects(counting().rebuild(), UnhandledError);

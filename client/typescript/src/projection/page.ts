@@ -1,5 +1,6 @@
 // Reads what comes after a checkpoint, one page at a time.
 
+import { OtherHistoryError } from "../errors.js";
 import { decodeChange, type FollowPage } from "../follow.js";
 import type { Transport } from "../transport.js";
 import { decodeEvent, type Wire } from "../wire.js";
@@ -14,15 +15,15 @@ export interface Stamp {
   micros: number;
 }
 
-/** The store before a set got its first event. */
-export interface Start {
-  /** The set holds nothing that was erased or deleted up to here. */
-  head: number;
-  began: string;
-}
+/**
+ * The store's head before a set got an event: the set holds nothing that was erased or deleted up to
+ * there. It is stored like a stamp, under the set's negative number. Firn 0.6 stores none.
+ */
+export type Start = Stamp;
+export const noStart: Start = { position: 0, micros: 0 };
 
-/** Of a set that Firn 0.6 began, or after a restore. */
-export const noStart: Start = { head: 0, began: "" };
+/** A start has no time if the node had nothing hidden. */
+export const beganOf = ({ position, micros }: Start) => (micros ? `${position}.${micros}` : undefined);
 
 /** Whole appends, and the checkpoint after them. */
 export interface Page {
@@ -51,11 +52,11 @@ export async function readPage(
   signal: AbortSignal,
 ): Promise<Page> {
   const { after, stamp, waits } = from;
-  let start = after === 0 ? { head: await readHead(transport, signal), began: "" } : from.start;
+  let start = after === 0 ? { position: await readHead(transport, signal), micros: 0 } : from.start;
   const params = {
     ...selection,
     erasures: true,
-    began: (after < start.head && start.began) || undefined,
+    began: after < start.position ? beganOf(start) : undefined,
     // A Go runner stamps the last event that it selects, which may be before its checkpoint.
     from: `@${(stamp?.position ?? after) + 1}`,
     "checkpoint-time": stamp && timeOf(stamp.micros),
@@ -65,8 +66,11 @@ export async function readPage(
   const events = page.events.map(decodeEvent).filter(({ position }) => position > after);
   const position = Number(page.next.slice(1)) - 1;
   const time = page.checkpoint_time;
-  if (after === 0 && page.began) start = { head: parseInt(page.began, 10), began: page.began };
-  if (after > 0 && page.history !== selection.history) start = noStart; // a restore reuses positions
+  if (after === 0 && page.began) {
+    start = { position: parseInt(page.began, 10), micros: Number(page.began.split(".")[1]) };
+  } else if (after > 0 && after < start.position && page.history !== selection.history) {
+    throw new OtherHistoryError("the store was restored while the tables were being built");
+  }
   return {
     start,
     items: [

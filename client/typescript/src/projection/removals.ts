@@ -8,11 +8,11 @@ import type { Recorded } from "../types.js";
 import { decodeEvent, selectionParams } from "../wire.js";
 import type { Item, Plan } from "./definition.js";
 import { UnhandledError } from "./errors.js";
-import type { Page } from "./page.js";
+import { beganOf, type Page } from "./page.js";
 
 export async function checkRemovals(via: Transport, plan: Plan, page: Page, signal: AbortSignal) {
   for (const item of page.items) {
-    if (item.kind === "event" || item.position <= page.start.head) continue;
+    if (item.kind === "event" || item.position <= page.start.position) continue;
     if (item.kind === "change" && item.change !== "delete" && item.change !== "tombstone") continue;
     const kind = item.kind === "erasure" ? "erasures" : "deletes";
     if (plan.passes[kind] || !(await mayHaveApplied(via, plan, page, item, signal))) continue;
@@ -39,7 +39,7 @@ async function mayHaveApplied(
   }
   const params = {
     ...selectionParams({ stream: removal.stream, types, query }),
-    ...{ history, began: start.began || undefined, erasures: true },
+    ...{ history, began: beganOf(start), erasures: true },
     // An erasure comes directly before its tombstone.
     from: isTombstone ? `@${Math.max(1, removal.position - 1)}` : erased?.firstRevision || "@1",
   };
@@ -54,7 +54,7 @@ async function mayHaveApplied(
       for (const other of seen.changes.map(decodeChange)) {
         if (other.kind === "erasure") {
           if (isTombstone && !other.subject) return false;
-        } else if (other.change === "tombstone") return other.position > start.head; // nobody can read it
+        } else if (other.change === "tombstone") return other.position > start.position; // nobody can read it
       }
       if (seen.caught_up && seen.changes.length === 0) return false;
       Object.assign(params, afterPage(seen));

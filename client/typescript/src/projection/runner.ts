@@ -166,7 +166,7 @@ export class Runner {
     }
     this.#claimed = found;
     this.#stamp = await this.#sets.stamp(found);
-    this.#start = await this.#sets.start(found);
+    this.#start = (await this.#sets.stamp({ number: -found.number, position: 0 })) ?? noStart;
     this.#hasCaughtUp = this.#isAtHead = false;
     this.#set = found;
     return found;
@@ -215,7 +215,7 @@ export class Runner {
       const isStuck = cause instanceof MissedError || cause instanceof UnhandledError;
       if (isStuck && set.state === "building") {
         await this.#sets.drop(set); // or the next rebuild would continue it, and stop here again
-        if (set.position && !this.#start.head) throw new Moved(); // it may stop for older removals
+        if (set.position && !this.#start.position) throw new Moved(); // it may stop for older removals
       }
       if (cause instanceof MissedError) {
         cause.message = `projection ${this.#plan.name} has missed events; rebuild it, or set acceptMissed: ${cause.message}`;

@@ -6,7 +6,7 @@ import { waitAtMost } from "../time.js";
 import { type Transaction, transact } from "./database.js";
 import type { Plan, Tables } from "./definition.js";
 import { Moved, ProjectionError, SupersededError } from "./errors.js";
-import { noStart, type Page, type Stamp, type Start } from "./page.js";
+import type { Page, Stamp } from "./page.js";
 import * as sql from "./statements.js";
 import { obeyPolicies, restrictTables, show } from "./views.js";
 
@@ -25,7 +25,6 @@ const ownObjects = {
   firn_projections_serving: sql.createOneServes,
   firn_projections_failed: sql.createFailed,
   firn_projections_times: sql.createStamps,
-  firn_projections_starts: sql.createStarts,
 };
 
 /** One set of a projection's tables, its checkpoint, and the run that fills it. */
@@ -252,16 +251,10 @@ export class Sets {
     return this.transact((tx) => obeyPolicies(tx, set, { switches: false }));
   }
 
-  async stamp(set: TableSet): Promise<Stamp | undefined> {
+  async stamp(set: Pick<TableSet, "number" | "position">): Promise<Stamp | undefined> {
     const key = [this.#name, set.number, set.position];
     const [row] = await transact(this.#pool, (tx) => tx.rows(sql.selectStamp, ...key));
     return row && { position: Number(row[0]), micros: Number(row[1]) };
-  }
-
-  async start(set: TableSet): Promise<Start> {
-    const key = [this.#name, set.number, set.history];
-    const [row] = await transact(this.#pool, (tx) => tx.rows(sql.selectStart, ...key));
-    return row ? { head: Number(row[0]), began: String(row[1]) } : noStart;
   }
 
   /** Moves the checkpoint, if it is where this run left it. The row then stays locked. */
@@ -269,8 +262,9 @@ export class Sets {
     const { position, history, stamp, start } = page;
     const key = [this.#name, set.number];
     await change(tx, sql.advanceSet, position, history, ...key, set.state, this.run, set.position);
-    if (set.position === 0)
-      await tx.rows(sql.upsertStart, ...key, history, start.head, start.began);
+    if (set.position === 0) {
+      await tx.rows(sql.upsertStamp, this.#name, -set.number, 0, start.position, start.micros);
+    }
     if (stamp) await tx.rows(sql.upsertStamp, ...key, position, stamp.position, stamp.micros);
   }
 
@@ -300,7 +294,6 @@ export class Sets {
   async #delete(tx: Transaction, set: TableSet): Promise<void> {
     await change(tx, sql.deleteSet, this.#name, set.number, set.state);
     await tx.rows(sql.deleteStamp, this.#name, set.number);
-    await tx.rows(sql.deleteStart, this.#name, set.number);
     await tx.rows(sql.deleteFailed, this.#name, set.number);
   }
 }

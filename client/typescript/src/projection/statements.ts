@@ -50,18 +50,7 @@ export const selectStamp = `SELECT position, micros FROM firn_projections_times
 export const upsertStamp = `INSERT INTO firn_projections_times (name, set_number, checkpoint, position, micros)
   VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
   DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros`;
-export const deleteStamp = "DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2";
-
-export const createStarts = `CREATE TABLE IF NOT EXISTS firn_projections_starts (
-  name TEXT NOT NULL, set_number INTEGER NOT NULL, history TEXT NOT NULL, head BIGINT NOT NULL,
-  began TEXT NOT NULL, PRIMARY KEY (name, set_number))`;
-export const selectStart = `SELECT head, began FROM firn_projections_starts
-  WHERE name = $1 AND set_number = $2 AND history = $3`;
-export const upsertStart = `INSERT INTO firn_projections_starts (name, set_number, history, head, began)
-  VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
-  DO UPDATE SET history = excluded.history, head = excluded.head, began = excluded.began`;
-export const deleteStart =
-  "DELETE FROM firn_projections_starts WHERE name = $1 AND set_number = $2";
+export const deleteStamp = "DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2";
 
 export const selectProgress = `SELECT s.position, s.run, t.micros,
     (SELECT COUNT(*) FROM firn_projections_failed f

@@ -11,6 +11,7 @@ from .._events import parse_event
 from .._follow import parse_change
 from .._json import Json, format_time
 from .._session import Call, Session
+from ..errors import OtherHistoryError
 from ._definition import Item
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -26,10 +27,14 @@ class Stamp(NamedTuple):
 
 
 class Start(NamedTuple):
-    """The store before a set got its first event. It is empty if Firn 0.6 began the set, or after a restore."""
+    """The store before a set got an event. It is stored like a stamp, under the set's negative number."""
 
-    head: int = 0  # the set holds nothing that was erased or deleted up to here
-    began: str = ""
+    head: int = 0  # the set holds nothing that was erased or deleted up to here. Firn 0.6 stores none.
+    micros: int = 0  # unless the node had nothing hidden
+
+    @property
+    def began(self) -> str | None:
+        return f"{self.head}.{self.micros}" if self.micros else None
 
 
 @dataclass(frozen=True)
@@ -62,7 +67,7 @@ def read_page(
     if after == 0:
         start = Start((yield from read_head(session)))
     elif after < start.head:
-        params = params | {"began": start.began or None}
+        params = params | {"began": start.began}
     wait = _WAIT_SECONDS if waits else 0
     params = params | {"from": f"@{after + 1}", "erasures": True, "wait": f"{wait}s"}
     if stamp:  # a Go runner stamps the last event that it selects, which may be before its checkpoint
@@ -77,9 +82,9 @@ def read_page(
         else None
     )
     if after == 0 and "began" in page:
-        start = Start(int(page["began"].partition(".")[0]), page["began"])
-    elif after > 0 and page["history"] != params["history"]:  # a restore reuses positions
-        start = Start()
+        start = Start(*map(int, page["began"].split(".")))
+    elif 0 < after < start.head and page["history"] != params["history"]:
+        raise OtherHistoryError("the store was restored while the tables were being built")
     return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"], start)
 
 

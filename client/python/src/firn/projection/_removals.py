@@ -10,17 +10,16 @@ from ._definition import Projection
 from ._errors import UnhandledError
 from ._page import Page
 
+_DELETES = StreamChange, "on_change", "deletes"
+_REMEDIES = {"erasure": (Erased, "on_erasure", "erasures"), "delete": _DELETES, "tombstone": _DELETES}
+
 
 def check_removals(session: Session, projection: Projection, page: Page) -> Operation[None]:
     for change in page.changes:
-        if (
-            change["change"] not in ("erasure", "delete", "tombstone")
-            or change["position"] <= page.start.head
-        ):
+        if change["change"] not in _REMEDIES or change["position"] <= page.start.head:
             continue
-        is_erasure = change["change"] == "erasure"
-        handler, kind = ("on_erasure", "erasures") if is_erasure else ("on_change", "deletes")
-        if kind in projection.ignore or (Erased if is_erasure else StreamChange) in projection._others:
+        item, handler, kind = _REMEDIES[change["change"]]
+        if kind in projection.ignore or item in projection._others:
             continue
         if (yield from _may_have_applied(session, projection, page, change)):
             raise UnhandledError(
@@ -34,13 +33,13 @@ def _may_have_applied(session: Session, projection: Projection, page: Page, remo
     """Follows the stream as the set did, which also shows deleted events."""
     kind, at, selection = removal["change"], removal["position"], projection._filter()
     params = {name: selection.get(name) for name in ("types", "query")}
-    params |= {"stream": removal["stream"], "history": page.history, "began": page.start.began or None}
+    params |= {"stream": removal["stream"], "history": page.history, "began": page.start.began}
     # An erasure comes directly before its tombstone.
     first = f"@{max(1, at - 1)}" if kind == "tombstone" else removal.get("first_revision") or "@1"
     params |= {"from": first, "erasures": True, "wait": "0s"}
     if kind == "erasure" and projection._query:  # it may have taken the tags
-        items = [{"types": item.get("types")} for item in projection._query.items]
-        params["query"] = dumps({"items": items}) if all(item["types"] for item in items) else None
+        items = [{"types": one["types"]} if "types" in one else {"all": True} for one in projection._query.items]
+        params["query"] = dumps({"items": items})
     while True:
         try:
             seen = yield from session.persist(Call("GET", "follow", params))

@@ -142,8 +142,7 @@ class Runner:
                 return None
             found = await self._sets.claim(found)
             log.info("projection %s continues after position %d", self._name, found.position)
-        self._claimed, self._stamp = found, await self._sets.stamp(found)
-        self._start = await self._sets.start(found)
+        self._claimed, (self._stamp, self._start) = found, await self._sets.stamps(found)
         self._set, self._has_caught_up, self._is_at_head = found, False, False
         return found
 

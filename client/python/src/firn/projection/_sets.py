@@ -25,7 +25,6 @@ _OWN_OBJECTS = {
     "firn_projections_serving": sql.CREATE_ONE_SERVES,
     "firn_projections_failed": sql.CREATE_FAILED,
     "firn_projections_times": sql.CREATE_STAMPS,
-    "firn_projections_starts": sql.CREATE_STARTS,
 }
 
 
@@ -205,22 +204,18 @@ class Sets:
         async with self.transaction() as tx:
             await obey_policies(tx, one.tables, one.number, switches=False)
 
-    async def stamp(self, one: TableSet) -> Stamp | None:
+    async def stamps(self, one: TableSet) -> tuple[Stamp | None, Start]:
         async with self._begin() as tx:
             rows = (await tx.execute(sql.SELECT_STAMP, self._name, one.number, one.position)).rows
-        return Stamp(*rows[0]) if rows else None
-
-    async def start(self, one: TableSet) -> Start:
-        async with self._begin() as tx:
-            rows = (await tx.execute(sql.SELECT_START, self._name, one.number, one.history)).rows
-        return Start(*rows[0]) if rows else Start()
+            starts = (await tx.execute(sql.SELECT_STAMP, self._name, -one.number, 0)).rows
+        return Stamp(*rows[0]) if rows else None, Start(*starts[0]) if starts else Start()
 
     async def advance(self, tx: Transaction[Any], one: TableSet, page: Page) -> None:
         """Moves the checkpoint, if it is where this run left it. The row then stays locked."""
         row = self._name, one.number, one.state, self.run, one.position
         await _change(tx, sql.ADVANCE_SET, page.position, page.history, *row)
         if one.position == 0:
-            await tx.execute(sql.UPSERT_START, self._name, one.number, page.history, *page.start)
+            await tx.execute(sql.UPSERT_STAMP, self._name, -one.number, 0, *page.start)
         if page.stamp:
             await tx.execute(sql.UPSERT_STAMP, self._name, one.number, page.position, *page.stamp)
 
@@ -247,8 +242,8 @@ class Sets:
 
     async def _delete(self, tx: Transaction[Any], one: TableSet) -> None:
         await _change(tx, sql.DELETE_SET, self._name, one.number, one.state)
-        for statement in sql.DELETE_STAMP, sql.DELETE_START, sql.DELETE_FAILED:
-            await tx.execute(statement, self._name, one.number)
+        await tx.execute(sql.DELETE_STAMP, self._name, one.number)
+        await tx.execute(sql.DELETE_FAILED, self._name, one.number)
 
 
 async def _change(tx: Transaction[Any], statement: str, *args: object) -> None:

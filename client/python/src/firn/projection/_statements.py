@@ -47,17 +47,7 @@ SELECT_STAMP = """SELECT position, micros FROM firn_projections_times
 UPSERT_STAMP = """INSERT INTO firn_projections_times (name, set_number, checkpoint, position, micros)
     VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
     DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros"""
-DELETE_STAMP = "DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2"
-
-CREATE_STARTS = """CREATE TABLE IF NOT EXISTS firn_projections_starts (
-    name TEXT NOT NULL, set_number INTEGER NOT NULL, history TEXT NOT NULL, head BIGINT NOT NULL,
-    began TEXT NOT NULL, PRIMARY KEY (name, set_number))"""
-SELECT_START = """SELECT head, began FROM firn_projections_starts
-    WHERE name = $1 AND set_number = $2 AND history = $3"""
-UPSERT_START = """INSERT INTO firn_projections_starts (name, set_number, history, head, began)
-    VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
-    DO UPDATE SET history = excluded.history, head = excluded.head, began = excluded.began"""
-DELETE_START = "DELETE FROM firn_projections_starts WHERE name = $1 AND set_number = $2"
+DELETE_STAMP = "DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2"
 
 SELECT_PROGRESS = """SELECT s.position, s.run, t.micros, (SELECT COUNT(*) FROM firn_projections_failed f
         WHERE f.name = s.name AND f.set_number = s.set_number AND f.position <= $2)
