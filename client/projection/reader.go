@@ -79,7 +79,7 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 			case next.event.Fault != nil: // a node of Firn 0.6 sends the event, and no error
 				failed = next.event.Fault
 			case next.mark == nil:
-			case next.mark.History != history && at < f.start.position:
+			case at < f.start.position && next.mark.History != history && !next.mark.History.IsZero():
 				failed = firn.Errorf(firn.ErrOtherHistory, "the store was restored while the tables were being built")
 			default:
 				failed = f.checkRemoval(ctx, next.mark)

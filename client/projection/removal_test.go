@@ -89,7 +89,7 @@ func TestRemovals(t *testing.T) {
 			for _, typ := range []string{"Named", "Placed", "Named"} {
 				add(t, s, typ, "order-1")
 			}
-			p := countingTypes(everything, c.typ)
+			p := countingTypes(firn.Query{All: true, Match: firn.Match{{Tags: []string{"x:y"}}, {Types: []string{c.typ}}}}, c.typ)
 			p.Ignore = c.ignore
 			r := run(t, runner(t, db, s, p, quick))
 			before := head(t, s)

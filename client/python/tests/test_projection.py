@@ -356,7 +356,7 @@ def test_a_rollback_of_all_disks_is_noticed(bench: Bench, db: Firn, name: str, a
     bench.wait_for(add(db, name, "a"))
     runner.end()
     bench.sql(f"UPDATE firn_projections SET position = position + {ahead}")
-    bench.sql("UPDATE firn_projections_times SET micros = micros - 1000000")
+    bench.sql("UPDATE firn_projections_times SET micros = micros - 1000000 WHERE set_number > 0")
     with pytest.raises(firn.OtherHistoryError):
         bench.db.project(counting(bench, name), bench.database)
     bench.db.rebuild_projection(counting(bench, name, step=10), bench.database)
@@ -367,7 +367,7 @@ def test_it_continues_after_a_stamp_of_go(bench: Bench, db: Firn, name: str) -> 
     runner = bench.start(counting(bench, name))
     bench.wait_for(add(db, name, "abc"))
     runner.end()
-    bench.sql("UPDATE firn_projections_times SET position = position - 2")
+    bench.sql("UPDATE firn_projections_times SET position = position - 2 WHERE set_number > 0")
     bench.start(counting(bench, name))
     bench.wait_for(add(db, name, "a"))
     assert counts(bench) == {"a": 2, "b": 1, "c": 1}
@@ -434,7 +434,8 @@ def test_it_stops_at_a_removal_of_what_it_has_applied(
     db.append(NewEvent(f"{name}-o", "Other"), NewEvent(f"{name}-d", "Other"))
     for type in "Other", "Counted", "Other":
         db.append(NewEvent(f"{name}-a", type, {"name": type * 3}, tags=[f"{name}:{type}"]))
-    projection = counting(bench, name, ignore=ignore)
+    query = firn.Query(types="Counted", tags="x:y") | firn.Query(tags=f"{name}:Counted")
+    projection = counting(bench, name, ignore=ignore, query=query | firn.Query(types="Counted"))
     runner = bench.start(projection)
     bench.wait_for(add(db, name, "b"))
     REMOVALS[removal](db, name)

@@ -438,7 +438,7 @@ test("a runner stops if policies could hide rows from its handlers", async (t) =
 
 const losses = {
   restore: `UPDATE firn_projections SET history = '${randomUUID()}'`,
-  rollback: "UPDATE firn_projections_times SET micros = micros - 1000000",
+  rollback: "UPDATE firn_projections_times SET micros = micros - 1000000 WHERE set_number > 0",
   "long rollback": "UPDATE firn_projections SET position = position + 1000",
 };
 
@@ -467,7 +467,7 @@ test("it continues after a stamp of Go", async (t) => {
   const run = start(counting());
   await wait(await add("abc"));
   await run.end();
-  await sql("UPDATE firn_projections_times SET position = position - 2");
+  await sql("UPDATE firn_projections_times SET position = position - 2 WHERE set_number > 0");
   start(counting());
   await wait(await add("a"));
   assert.deepEqual(await counts(), { a: 2, b: 1, c: 1 });
@@ -513,7 +513,7 @@ for (const [removal, ignore, remedy] of [
       const event = { type, data: { name: type.repeat(3) }, tags: [`${category}:${type}`] };
       await firn.append(`${category}-a`, [event]);
     }
-    const run = start(counting({ ignore }));
+    const run = start(counting({ ignore, query: [{ tags: ["x:y"] }, { types: ["Counted"] }] }));
     await wait(await add("b"));
     await removals[removal](firn, category);
     const later = await add("b");
@@ -556,7 +556,8 @@ for (const meanwhile of ["nothing", "the start is lost", "a delete"]) {
     const failing = counting({ also: (_, { stream }) => assert.ok(!stream.endsWith("b")) });
     await assert.rejects(failing.rebuild(), HandlerError);
     assert.deepEqual(await sql("SELECT stream FROM counts_1"), [["a"]]);
-    if (meanwhile === "the start is lost") await sql("DELETE FROM firn_projections_times WHERE set_number < 0");
+    if (meanwhile === "the start is lost")
+      await sql("DELETE FROM firn_projections_times WHERE set_number < 0");
     if (meanwhile === "a delete") {
       await firn.delete(`${category}-a`);
       await assert.rejects(counting().rebuild(), UnhandledError);

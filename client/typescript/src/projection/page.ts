@@ -23,7 +23,8 @@ export type Start = Stamp;
 export const noStart: Start = { position: 0, micros: 0 };
 
 /** A start has no time if the node had nothing hidden. */
-export const beganOf = ({ position, micros }: Start) => (micros ? `${position}.${micros}` : undefined);
+export const beganOf = ({ position, micros }: Start) =>
+  micros ? `${position}.${micros}` : undefined;
 
 /** Whole appends, and the checkpoint after them. */
 export interface Page {

@@ -50,7 +50,8 @@ export const selectStamp = `SELECT position, micros FROM firn_projections_times
 export const upsertStamp = `INSERT INTO firn_projections_times (name, set_number, checkpoint, position, micros)
   VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
   DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros`;
-export const deleteStamp = "DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2";
+export const deleteStamp =
+  "DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2";
 
 export const selectProgress = `SELECT s.position, s.run, t.micros,
     (SELECT COUNT(*) FROM firn_projections_failed f

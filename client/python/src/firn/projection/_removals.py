@@ -38,7 +38,9 @@ def _may_have_applied(session: Session, projection: Projection, page: Page, remo
     first = f"@{max(1, at - 1)}" if kind == "tombstone" else removal.get("first_revision") or "@1"
     params |= {"from": first, "erasures": True, "wait": "0s"}
     if kind == "erasure" and projection._query:  # it may have taken the tags
-        items = [{"types": one["types"]} if "types" in one else {"all": True} for one in projection._query.items]
+        items = [
+            {"types": one["types"]} if "types" in one else {"all": True} for one in projection._query.items
+        ]
         params["query"] = dumps({"items": items})
     while True:
         try:
