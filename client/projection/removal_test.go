@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/server/servertest"
 )
 
 type erasingStore interface {
@@ -81,6 +82,9 @@ func TestRemovals(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := firn.NewMemory(firn.MemoryOptions{Personal: map[string]firn.PersonalFields{"person": names{}}}).(erasingStore)
+			if !strings.Contains(name, "subject") { // a node would need an upcaster for that
+				s = servertest.Start(t, 1).Dial()
+			}
 			db := connect(t, database(t))
 			add(t, s, "Placed", "order-0", "order-9")
 			change(t, s, "order-0", firn.Delete{})
@@ -161,7 +165,8 @@ func TestInterruptedBuild(t *testing.T) {
 		isOvertaken bool
 	}{{name: "plain"}, {name: "from a position", from: firn.PositionPoint(2)}, {name: "without its start", losesStart: true}, {name: "overtaken", isOvertaken: true}} {
 		t.Run(c.name, func(t *testing.T) {
-			s, db, p := firn.Memory(), connect(t, database(t)), counting(firn.Query{All: true, From: c.from})
+			s, db := servertest.Start(t, 1).Dial(), connect(t, database(t))
+			p := counting(firn.Query{All: true, From: c.from})
 			add(t, s, "Placed", "order-1", "order-1")
 			middle := add(t, s, "Placed", "order-2")
 			add(t, s, "Placed", "order-3", "order-4", "order-4", "order-5")

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
