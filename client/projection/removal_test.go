@@ -124,7 +124,9 @@ func TestEventsThatVanishAhead(t *testing.T) {
 	s, db, p := firn.Memory(), connect(t, database(t)), counting(everything)
 	r := run(t, runner(t, db, s, p, quick))
 	passed(t, r.Runner, add(t, s, "Read", "gauge-1"))
-	r.stop()
+	if err := r.stop(); !errors.Is(err, context.Canceled) {
+		t.Fatal(err)
+	}
 	change(t, s, "gauge-1", firn.Limits{MaxCount: 1})
 	add(t, s, "Read", "gauge-1", "gauge-1", "gauge-1")
 	last := add(t, s, "Read", "gauge-2")
