@@ -13,24 +13,26 @@ import (
 // asks whether there is more. It affects only the delay, never what is applied.
 const tornWait = 10 * time.Millisecond
 
-// begin returns the store's history and head. It learns them from the first
-// mark of a subscription that starts at the end.
-func (f *feed) begin(ctx context.Context) (history firn.ID, head firn.Position, err error) {
+// firstMark returns the mark with which a new subscription starts, or zero if that starts with an
+// event. At the end, the mark has the store's history and head.
+func (f *feed) firstMark(ctx context.Context, from firn.Point) (firn.Mark, error) {
 	q := f.p.Query
-	q.From = firn.EndPoint()
+	q.From = from
 	for failures := 1; ; failures++ {
 		for message, err := range f.source.Subscribe(ctx, q) {
-			if err != nil {
-				if transient(err) == nil {
-					return firn.ID{}, 0, err
-				}
+			switch {
+			case err != nil && transient(err) == nil:
+				return firn.Mark{}, err
+			case err != nil:
 				f.shown.hinder(err)
-			} else if message.Mark != nil && message.Mark.Kind == firn.CaughtUp {
-				return message.Mark.History, message.Mark.At, nil
+			case message.Mark != nil:
+				return *message.Mark, nil
+			case from.Kind() == firn.PointStart:
+				return firn.Mark{}, nil
 			}
 		}
 		if err := sleep.For(ctx, f.o.backoff(failures)); err != nil {
-			return firn.ID{}, 0, err
+			return firn.Mark{}, err
 		}
 	}
 }
@@ -57,6 +59,7 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 		} else if at > 0 {
 			q.From = firn.PositionPoint(at + 1)
 		}
+		q.Began = f.start.began(at)
 		var failed error
 		for message, err := range f.source.Subscribe(ctx, q) {
 			if failed = err; failed != nil {
@@ -71,6 +74,18 @@ func (f *feed) read(ctx context.Context, history firn.ID, head firn.Position) {
 					continue
 				}
 				next = item{mark: &firn.Mark{Kind: firn.Checkpoint, At: next.event.Position, History: history, Time: next.event.Time}} // its position was passed nevertheless
+			}
+			switch {
+			case next.event.Fault != nil: // a node of Firn 0.6 sends the event, and no error
+				failed = next.event.Fault
+			case next.mark == nil:
+			case at < f.start.position && next.mark.History != history && !next.mark.History.IsZero():
+				failed = firn.Errorf(firn.ErrOtherHistory, "the store was restored while the tables were being built")
+			default:
+				failed = f.checkRemoval(ctx, next.mark)
+			}
+			if failed != nil {
+				break
 			}
 			if err := f.inbox.put(ctx, next); err != nil {
 				return
@@ -108,10 +123,10 @@ func reached(from firn.Point, head firn.Position) firn.Point {
 	switch from.Kind() {
 	case firn.PointPosition:
 		return firn.PositionPoint(min(from.Position(), head+1))
-	case firn.PointRevision:
-		return firn.StartPoint()
+	case firn.PointMoment:
+		return from
 	}
-	return from
+	return firn.PositionPoint(1) // with a history, this resumes at the set's start
 }
 
 // early reports whether an event is before the start of the projection. That
@@ -135,6 +150,7 @@ func early(from firn.Point, e *firn.Event) bool {
 func (f *feed) mend(ctx context.Context, last item) error {
 	q := f.p.Query
 	q.From, q.CheckpointTime = firn.PositionPoint(last.event.Position+1), last.event.Time
+	q.Began = f.start.began(last.event.Position)
 	end := last.appendEnd()
 	for message, err := range f.source.Subscribe(ctx, q) {
 		switch {

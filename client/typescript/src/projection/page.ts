@@ -1,5 +1,6 @@
 // Reads what comes after a checkpoint, one page at a time.
 
+import { OtherHistoryError } from "../errors.js";
 import { decodeChange, type FollowPage } from "../follow.js";
 import type { Transport } from "../transport.js";
 import { decodeEvent, type Wire } from "../wire.js";
@@ -14,6 +15,17 @@ export interface Stamp {
   micros: number;
 }
 
+/**
+ * The store's head before a set got an event: the set holds nothing that was erased or deleted up to
+ * there. It is stored like a stamp, under the set's negative number. Firn 0.6 stores none.
+ */
+export type Start = Stamp;
+export const noStart: Start = { position: 0, micros: 0 };
+
+/** A start has no time if the node had nothing hidden. */
+export const beganOf = ({ position, micros }: Start) =>
+  micros ? `${position}.${micros}` : undefined;
+
 /** Whole appends, and the checkpoint after them. */
 export interface Page {
   items: Item[];
@@ -21,6 +33,7 @@ export interface Page {
   history: string;
   stamp: Stamp | undefined;
   caughtUp: boolean;
+  start: Start;
 }
 
 export function microsOf(time: string): number {
@@ -36,12 +49,15 @@ function timeOf(micros: number): string {
 export async function readPage(
   transport: Transport,
   selection: Wire,
-  { after, stamp, waits }: { after: number; stamp: Stamp | undefined; waits: boolean },
+  from: { after: number; stamp: Stamp | undefined; start: Start; waits: boolean },
   signal: AbortSignal,
 ): Promise<Page> {
+  const { after, stamp, waits } = from;
+  let start = after === 0 ? { position: await readHead(transport, signal), micros: 0 } : from.start;
   const params = {
     ...selection,
     erasures: true,
+    began: after < start.position ? beganOf(start) : undefined,
     // A Go runner stamps the last event that it selects, which may be before its checkpoint.
     from: `@${(stamp?.position ?? after) + 1}`,
     "checkpoint-time": stamp && timeOf(stamp.micros),
@@ -51,7 +67,13 @@ export async function readPage(
   const events = page.events.map(decodeEvent).filter(({ position }) => position > after);
   const position = Number(page.next.slice(1)) - 1;
   const time = page.checkpoint_time;
+  if (after === 0 && page.began) {
+    start = { position: parseInt(page.began, 10), micros: Number(page.began.split(".")[1]) };
+  } else if (after > 0 && after < start.position && page.history !== selection.history) {
+    throw new OtherHistoryError("the store was restored while the tables were being built");
+  }
   return {
+    start,
     items: [
       ...events.map((event): Item => ({ kind: "event", event })),
       ...page.changes.map(decodeChange),

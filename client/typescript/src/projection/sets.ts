@@ -251,16 +251,20 @@ export class Sets {
     return this.transact((tx) => obeyPolicies(tx, set, { switches: false }));
   }
 
-  async stamp(set: TableSet): Promise<Stamp | undefined> {
+  async stamp(set: Pick<TableSet, "number" | "position">): Promise<Stamp | undefined> {
     const key = [this.#name, set.number, set.position];
     const [row] = await transact(this.#pool, (tx) => tx.rows(sql.selectStamp, ...key));
     return row && { position: Number(row[0]), micros: Number(row[1]) };
   }
 
   /** Moves the checkpoint, if it is where this run left it. The row then stays locked. */
-  async advance(tx: Transaction, set: TableSet, { position, history, stamp }: Page): Promise<void> {
+  async advance(tx: Transaction, set: TableSet, page: Page): Promise<void> {
+    const { position, history, stamp, start } = page;
     const key = [this.#name, set.number];
     await change(tx, sql.advanceSet, position, history, ...key, set.state, this.run, set.position);
+    if (set.position === 0) {
+      await tx.rows(sql.upsertStamp, this.#name, -set.number, 0, start.position, start.micros);
+    }
     if (stamp) await tx.rows(sql.upsertStamp, ...key, position, stamp.position, stamp.micros);
   }
 

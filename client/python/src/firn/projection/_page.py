@@ -11,6 +11,7 @@ from .._events import parse_event
 from .._follow import parse_change
 from .._json import Json, format_time
 from .._session import Call, Session
+from ..errors import OtherHistoryError
 from ._definition import Item
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -25,6 +26,17 @@ class Stamp(NamedTuple):
     micros: int
 
 
+class Start(NamedTuple):
+    """The store before a set got an event. It is stored like a stamp, under the set's negative number."""
+
+    head: int = 0  # the set holds nothing that was erased or deleted up to here. Firn 0.6 stores none.
+    micros: int = 0  # unless the node had nothing hidden
+
+    @property
+    def began(self) -> str | None:
+        return f"{self.head}.{self.micros}" if self.micros else None
+
+
 @dataclass(frozen=True)
 class Page:
     """Whole appends, and the checkpoint after them."""
@@ -35,6 +47,7 @@ class Page:
     history: str
     stamp: Stamp | None
     caught_up: bool
+    start: Start
 
     def __len__(self) -> int:
         return len(self.events) + len(self.changes)
@@ -49,8 +62,12 @@ def micros_of(time: datetime) -> int:
 
 
 def read_page(
-    session: Session, params: Json, after: int, stamp: Stamp | None, waits: bool
+    session: Session, params: Json, after: int, stamp: Stamp | None, start: Start, waits: bool
 ) -> Operation[Page]:
+    if after == 0:
+        start = Start((yield from read_head(session)))
+    elif after < start.head:
+        params = params | {"began": start.began}
     wait = _WAIT_SECONDS if waits else 0
     params = params | {"from": f"@{after + 1}", "erasures": True, "wait": f"{wait}s"}
     if stamp:  # a Go runner stamps the last event that it selects, which may be before its checkpoint
@@ -64,7 +81,11 @@ def read_page(
         if "checkpoint_time" in page
         else None
     )
-    return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"])
+    if after == 0 and "began" in page:
+        start = Start(*map(int, page["began"].split(".")))
+    elif 0 < after < start.head and page["history"] != params["history"]:
+        raise OtherHistoryError("the store was restored while the tables were being built")
+    return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"], start)
 
 
 def read_head(session: Session) -> Operation[int]:

@@ -12,7 +12,7 @@ from uuid import UUID, uuid4
 from . import _statements as sql
 from ._definition import Projection, Tables
 from ._errors import Moved, ProjectionError, SupersededError
-from ._page import Page, Stamp
+from ._page import Page, Stamp, Start
 from ._transaction import Begin, Transaction
 from ._views import obey_policies, restrict_tables, show
 
@@ -204,15 +204,18 @@ class Sets:
         async with self.transaction() as tx:
             await obey_policies(tx, one.tables, one.number, switches=False)
 
-    async def stamp(self, one: TableSet) -> Stamp | None:
+    async def stamps(self, one: TableSet) -> tuple[Stamp | None, Start]:
         async with self._begin() as tx:
             rows = (await tx.execute(sql.SELECT_STAMP, self._name, one.number, one.position)).rows
-        return Stamp(*rows[0]) if rows else None
+            starts = (await tx.execute(sql.SELECT_STAMP, self._name, -one.number, 0)).rows
+        return Stamp(*rows[0]) if rows else None, Start(*starts[0]) if starts else Start()
 
     async def advance(self, tx: Transaction[Any], one: TableSet, page: Page) -> None:
         """Moves the checkpoint, if it is where this run left it. The row then stays locked."""
         row = self._name, one.number, one.state, self.run, one.position
         await _change(tx, sql.ADVANCE_SET, page.position, page.history, *row)
+        if one.position == 0:
+            await tx.execute(sql.UPSERT_STAMP, self._name, -one.number, 0, *page.start)
         if page.stamp:
             await tx.execute(sql.UPSERT_STAMP, self._name, one.number, page.position, *page.stamp)
 

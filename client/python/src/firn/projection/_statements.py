@@ -47,7 +47,7 @@ SELECT_STAMP = """SELECT position, micros FROM firn_projections_times
 UPSERT_STAMP = """INSERT INTO firn_projections_times (name, set_number, checkpoint, position, micros)
     VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, set_number)
     DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros"""
-DELETE_STAMP = "DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2"
+DELETE_STAMP = "DELETE FROM firn_projections_times WHERE name = $1 AND abs(set_number) = $2"
 
 SELECT_PROGRESS = """SELECT s.position, s.run, t.micros, (SELECT COUNT(*) FROM firn_projections_failed f
         WHERE f.name = s.name AND f.set_number = s.set_number AND f.position <= $2)
