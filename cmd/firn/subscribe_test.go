@@ -118,3 +118,21 @@ func TestSubscribeEndsWithItsReader(t *testing.T) {
 		t.Errorf("a closed pipe ended it with exit status %d and %q on stderr", status, &f.err)
 	}
 }
+
+func TestSubscribeAtMissedEvents(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	for range 3 {
+		c.ok("append", "order-1", "--type", "T")
+	}
+	c.ok("truncate", "order-1", "--before", "2", "--yes")
+	c.follow("subscribe", "--all", "--marks").want(t, `"began":"4.`)
+	for _, excuse := range []string{"--accept-missed", "--began=4.1"} {
+		c.follow("subscribe", "--all", "--from", "@2", excuse).want(t, `"position":3`)
+		c.follow("read", "--follow", "--all", "--from", "@2", excuse).want(t, `"position":3`)
+	}
+	f := c.follow("subscribe", "--all", "--from", "@2")
+	if status := <-f.status; status != exitOther || !strings.Contains(f.err.String(), "--accept-missed") {
+		t.Errorf("exit status %d and %q on stderr", status, &f.err)
+	}
+}

@@ -145,3 +145,30 @@ func TestSubscriberFromAFutureTimeKeepsItWhenUpcastersChange(t *testing.T) {
 		}
 	}
 }
+
+// A change of upcasters opens the subscription again, which must not start it anew.
+func TestSubscriberKeepsItsBeginningWhenUpcastersChange(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, 1)
+	db := c.Dial()
+	for _, stream := range []string{"order-1", "order-2"} {
+		succeeds(db.Append(t.Context(), firn.To(stream, firn.Any, firn.Draft{Type: "Old"})))(t)
+	}
+	succeeds(db.Change(t.Context(), "order-1", firn.Any, firn.Delete{}))(t)
+	changed := false
+	for m, err := range c.Node(0).Store().Subscribe(t.Context(), firn.Query{All: true, Types: []string{"Paid"}}) {
+		switch {
+		case err != nil:
+			t.Fatal(err)
+		case !changed: // the subscription does not read meanwhile
+			source := "{upcaster: orders, category: order, steps: [{type: Old, from: 1, to: 1, renameType: Paid}]}"
+			succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "orders", []byte(source), firn.Any))(t)
+			succeeds(db.Change(t.Context(), "order-2", firn.Any, firn.Delete{}))(t)
+			changed = true
+		case m.Mark == nil && m.Event.Stream == "order-2":
+			return
+		case m.Mark == nil || m.Mark.Kind == firn.CaughtUp:
+			t.Fatalf("got the mark %+v or the event %+v, want the event of order-2", m.Mark, m.Event)
+		}
+	}
+}

@@ -40,8 +40,9 @@ func (v *visit) sameAppend(e *jsonapi.Event) sameAppend {
 			continue
 		}
 		last := min(read, e.Position+relatedEventsShown)
-		found, err := v.events(local, from, params{"limit": int(last-start.Position) + 1}) // upcast, and without deleted events
-		isCut := last < read || found.More && found.Events[len(found.Events)-1].Position < last
+		count := int(last-start.Position) + 1
+		found, err := v.events(local, from, params{"limit": count}) // upcast, and without deleted events
+		isCut := last < read || found.More && len(found.Events) < count
 		isOther := func(other jsonapi.Event) bool { return other.Position == e.Position || other.Position > last }
 		mayBeginEarlier := before.More || e.Position-start.Position == relatedEventsShown
 		return sameAppend{Events: slices.DeleteFunc(found.Events, isOther), More: mayBeginEarlier || isCut, Unchecked: err}

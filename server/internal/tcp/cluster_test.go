@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 )
@@ -252,6 +253,57 @@ func TestSubscriptionPassesOverCutOffNode(t *testing.T) {
 				}
 				break
 			}
+		}
+	})
+}
+
+// scripted is a subscription that has some steps, and then loses its node.
+type scripted struct {
+	service.Subscription
+	steps []service.Step
+}
+
+func (s *scripted) Close() {}
+
+func (s *scripted) Next(context.Context) (step service.Step, _ error) {
+	if len(s.steps) == 0 {
+		return step, firn.Errorf(firn.ErrUnavailable, "the node stops")
+	}
+	step, s.steps = s.steps[0], s.steps[1:]
+	return step, nil
+}
+
+// After a reconnect, the node's first mark is inside an append, and is no progress.
+func TestSubscriptionKeepsItsBeginning(t *testing.T) {
+	withChangingCluster(t, func(t *testing.T, c *changingCluster) {
+		began := firn.Beginning{Position: 9, Time: time.Now().UTC()}
+		c.setMembers("a")
+		c.start("a", func(b *tcptest.Backend) {
+			b.OnSubscribe = func(_ context.Context, q firn.Query) (service.Subscription, error) {
+				at := max(q.From.Position(), 1) - 1
+				if !q.AcceptMissed || at > 0 && q.Began.String() != began.String() {
+					t.Errorf("the node is asked for %+v", q)
+				}
+				steps := []service.Step{{Mark: &firn.Mark{Kind: firn.Checkpoint, At: at, Began: began}}}
+				if at < 2 {
+					e := firn.Event{Stream: "s", Position: at + 1, Index: uint32(at), Count: 2, ID: firn.NewID(), Type: "T", Time: began.Time}
+					steps = append(steps, service.Step{Events: []record.Stored{{Stream: "s", Position: e.Position, Bytes: record.Encode(&e)}}})
+				}
+				return &scripted{steps: steps}, nil
+			}
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		var got []firn.Position // 0: a mark
+		for m, err := range c.dial("a:7400").Subscribe(ctx, firn.Query{All: true, AcceptMissed: true}) {
+			if err == nil {
+				got = append(got, m.Event.Position)
+			} else if !errors.Is(err, firn.ErrUnavailable) || ctx.Err() != nil {
+				t.Error(err)
+			}
+		}
+		if !slices.Equal(got, []firn.Position{0, 1, 2}) {
+			t.Errorf("got %v", got)
 		}
 	})
 }
