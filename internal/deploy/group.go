@@ -138,10 +138,11 @@ func filterText(g *firn.Group) string {
 	return w.String()
 }
 
-// storedSettings returns the fields of a version of a group, except whether it is paused.
+// storedSettings returns the fields of a version of a group, except whether it is paused or stopped.
 func storedSettings(source []byte) (fields map[string]any) {
 	_ = json.Unmarshal(source, &fields) // one that deleted the group has none
 	delete(fields, "paused")
+	delete(fields, "lost")
 	return fields
 }
 

@@ -46,6 +46,8 @@ var dumpedUnder = map[string]struct {
 	"removed-without-digests": {keys.AppendRemovedKey(nil, 2, "order-1"), `hashes=true no_digests=true`},
 	"removed-without-hashes":  {keys.AppendRemovedKey(nil, 2, "order-1"), `last=300 key=`},
 	"scavenged":               {keys.Meta(keys.MetaScavenged), `position=300 `},
+	"scavenged-kept":          {keys.Meta(keys.MetaScavenged), `position=300 `},
+	"holds":                   {keys.Meta(keys.MetaHolds), `name="holds" position=77 `},
 	"group-progress":          {groups.ProgressKey("mail"), `group group="mail" created=3 step=300 through=1000 open=[7,900] due=4 retrying=3 parked=2 waiting=1 reached=1200 `},
 	"group-aside":             {groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), `group-aside group="mail" state="parked" position=90 stream="order-1" revision=300 holds=true attempts=10 `},
 	"group-held":              {groups.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},

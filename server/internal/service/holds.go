@@ -20,6 +20,7 @@ import (
 type holds struct {
 	service *Service
 	replica *Replica
+	groups  *coordinators
 	asks    chan chan struct{} // each is closed when a new survey is known
 
 	last   atomic.Pointer[[]firn.Hold]
@@ -35,8 +36,8 @@ const (
 	shortHold = time.Minute
 )
 
-func newHolds(s *Service, r *Replica) *holds {
-	h := &holds{service: s, replica: r, asks: make(chan chan struct{}, 1)}
+func newHolds(groups *coordinators) *holds {
+	h := &holds{service: groups.service, replica: groups.replica, groups: groups, asks: make(chan chan struct{}, 1)}
 	h.last.Store(new([]firn.Hold))
 	return h
 }
@@ -127,6 +128,7 @@ func (h *holds) survey(ctx context.Context, o hold.Options) (hold.Survey, error)
 // stop stores a loss with its group, which stops that.
 func (h *holds) stop(ctx context.Context, actor string, loss hold.Loss) error {
 	h.service.options.Logger.Error("a consumer group loses events, and stops", "group", loss.Name, "lost", loss.What)
+	defer h.groups.coordinate() // so that no wait ends because the group has passed these events
 	for {
 		d, found := h.replica.Engine.Definition(command.ClassGroup, loss.Name)
 		if !found {

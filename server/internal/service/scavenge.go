@@ -124,7 +124,7 @@ func (w *sweeper) decide(ctx context.Context, could uint64, isUrgent bool) error
 	}
 	stats, err := w.replica.Engine.Stats()
 	if err == nil && worth(could, stats.Bytes, s.daily()) {
-		_, err = w.service.scavenge(ctx, "", firn.NewID())
+		_, err = w.scavenge(ctx, "", firn.NewID())
 	}
 	return err
 }
@@ -197,32 +197,21 @@ func (r *Replica) agesAsOf(now time.Time) (time.Time, error) {
 }
 
 // scavenge proposes a scavenge. The result has no counts yet.
-func (s *Service) scavenge(ctx context.Context, actor string, id firn.ID) (done wire.Scavenged, _ error) {
-	if id.IsZero() {
-		return done, firn.Errorf(firn.ErrInvalid, "a scavenge requires an id")
-	}
+func (w *sweeper) scavenge(ctx context.Context, actor string, id firn.ID) (done wire.Scavenged, _ error) {
 	for {
-		b, err := s.eraserAt(ctx, firn.Consistency{})
-		if err != nil {
-			return done, err
-		}
-		if _, _, err := b.replica.Log.Leadership(); err != nil {
-			return done, err
-		}
-		survey, ages, err := b.holds.forScavenge(ctx, 0)
+		survey, ages, err := w.holds.forScavenge(ctx, 0)
 		if err != nil {
 			return done, err
 		}
 		for _, loss := range survey.Losses {
-			if err := b.holds.stop(ctx, actor, loss); err != nil {
+			if err := w.holds.stop(ctx, actor, loss); err != nil {
 				return done, err
 			}
 		}
-		b.groups.coordinate()
 		item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: command.Scavenge{Actor: []byte(actor), ID: id}, Kept: survey.Kept}
 		rand.Read(item.Salt[:])
-		result, err := s.propose(ctx, command.AppendItem(nil, item))
-		if result.Appended.Repeated && b.replica.Engine.KeepsHidden() { // the survey does not say what that attempt has left
+		result, err := w.service.propose(ctx, command.AppendItem(nil, item))
+		if result.Appended.Repeated && w.replica.Engine.KeepsHidden() { // the survey does not say what that attempt has left
 			id = firn.NewID()
 		} else if !errors.Is(err, firn.ErrStale) {
 			done = reportOf(&survey)
@@ -245,9 +234,19 @@ func reportOf(survey *hold.Survey) wire.Scavenged {
 // free theirs by themselves. If ctx ends, the scavenge continues. A retry with
 // the same id does nothing more. It calls progress with numbers of layers.
 func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progress func(done, total uint64)) (wire.Scavenged, error) {
+	if id.IsZero() {
+		return wire.Scavenged{}, firn.Errorf(firn.ErrInvalid, "a scavenge requires an id")
+	}
+	leader, err := s.eraserAt(ctx, firn.Consistency{})
+	if err == nil {
+		_, _, err = leader.replica.Log.Leadership()
+	}
+	if err != nil {
+		return wire.Scavenged{}, err
+	}
 	var report wire.Scavenged
-	err := reportDuring(ctx, func() { progress(0, 1) }, func() (err error) {
-		report, err = s.scavenge(ctx, actor, id)
+	err = reportDuring(ctx, func() { progress(0, 1) }, func() (err error) {
+		report, err = leader.sweeper.scavenge(ctx, actor, id)
 		return err
 	})
 	if err != nil {

@@ -90,8 +90,9 @@ func (s *Service) newBackground(r *Replica) *background {
 	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r), offers: newOffers(s)}
 	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule, HasTestClock: s.options.TestClock != nil}
 	b.cover = &archiveCover{service: s, engine: r.Engine}
-	b.holds = newHolds(s, r)
-	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, b.holds, b.leads)
+	b.groups, b.keeper = newCoordinators(s, r), newKeeper(s, r)
+	b.holds = newHolds(b.groups)
+	b.sweeper = newSweeper(s, b.holds, b.leads)
 	return b
 }
 
