@@ -129,7 +129,7 @@ type Erasure struct {
 	// fits them.
 	Unruled []ErasureType `json:"unruled,omitempty"`
 
-	// Findings are up to 100 signs that personal data of the subject is left, or would be in a dry
+	// Findings are signs that personal data of the subject is left, or would be in a dry
 	// run. A repeated request renews them. They have no influence on [Erasure.Purged].
 	Findings []ErasureFinding `json:"findings,omitempty" wire:"18.2"`
 

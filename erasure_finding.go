@@ -23,6 +23,10 @@ const (
 
 	FindingReasonRemains FindingKind = "reason_remains" // consumers' reasons for failures stay at this cluster version
 
+	// FindingDelivered: the consumer group in Detail may have delivered events, and does not deliver
+	// erasures. Detail is empty if the caller may not see the group.
+	FindingDelivered FindingKind = "delivered"
+
 	FindingValueInActor   FindingKind = "value_in_actor"   // a replaced value occurs in actors; Detail says what to do
 	FindingAddressInActor FindingKind = "address_in_actor" // actors have an email address; Detail says what to do
 )
@@ -49,7 +53,7 @@ func (f ErasureFinding) leavesData() bool {
 	switch f.Kind {
 	case FindingUnmatchedPath:
 		return f.Detail != ""
-	case FindingUnchangedType, FindingUnchecked, FindingNoEvents:
+	case FindingUnchangedType, FindingUnchecked, FindingNoEvents, FindingDelivered:
 		return false
 	}
 	return true
@@ -101,6 +105,12 @@ func (f ErasureFinding) String() string {
 		return fmt.Sprintf("streams such as %q were created or scheduled during the erasure, and are not erased; stop the writers, and erase again", f.Detail)
 	case FindingReasonRemains:
 		return f.Detail
+	case FindingDelivered:
+		group := "a group that you may not see"
+		if f.Detail != "" {
+			group = fmt.Sprintf("the group %q", f.Detail)
+		}
+		return fmt.Sprintf("%s may have delivered %d of the events, and does not deliver erasures; erase its consumers' copies yourself, and set erasures: true", group, f.Events)
 	case FindingNoEvents:
 		return "the store has no events for the subject, but backups or the log may; check its spelling"
 	}

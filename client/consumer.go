@@ -182,12 +182,13 @@ func (c *consumer) next(ctx context.Context) (d firn.Delivery, err error) {
 			if !due {
 				continue
 			}
+			if next.Fault != nil { // a node of 0.6 leaves this to its clients
+				_ = c.Settle(ctx, firn.Settlement{Token: next.Token, Outcome: firn.Park, Reason: next.Fault.Message}) // or it comes again
+				continue
+			}
 			c.yielded = next.Token
 			d.Event, err = c.events.Event(next.Stream, next.Record)
 			d.Event.StoredType, d.Event.TypesBetween = next.StoredType, next.TypesBetween
-			if f := next.Fault; f != nil {
-				d.Event.Fault = &firn.Error{Kind: f.Kind, Message: f.Message, Stream: next.Stream}
-			}
 			d.Token, d.Attempt, d.Replay, d.LastAttempt = next.Token, next.Attempt, next.Replay, next.LastAttempt
 			return d, err
 		}

@@ -26,12 +26,8 @@ type HandleOptions struct {
 	// gets the events of all streams in position order.
 	Batch int
 
-	// Strict parks an event that could not be upcast. Without it the handler gets the
-	// event as it is stored, and must look at its Fault.
-	Strict bool
-
-	// Logger gets failed upcasts, handlers that lose their lease, each [NotNow], and answers
-	// that did not count. With nil, only the first three are logged, to [slog.Default].
+	// Logger gets handlers that lose their lease, each [NotNow], and answers
+	// that did not count. With nil, only the first two are logged, to [slog.Default].
 	Logger *slog.Logger
 }
 
@@ -261,13 +257,6 @@ func (h *handling) work(t taken) {
 	defer cancel()
 	if !h.stillDue(ctx, t) {
 		return
-	}
-	if e := &t.Event; e.Fault != nil {
-		h.faultLog.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.o.Strict, "error", e.Fault)
-		if h.o.Strict {
-			h.answers <- outcome{Settlement: answerTo(t.Token, Park(e.Fault))}
-			return
-		}
 	}
 	began := time.Now()
 	err := h.handleWithLease(ctx, t)

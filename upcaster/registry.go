@@ -127,6 +127,18 @@ func (r *Registry) Upcast(ctx context.Context, e *firn.Event) (bool, error) {
 	return true, nil
 }
 
+// Rename gives an event the names that [Registry.Upcast] would, also if a step fails on its data. It
+// reports false if no step begins at the event's version.
+func (r *Registry) Rename(e *firn.Event) bool {
+	rules, stored := r.For(firn.Category(e.Stream)), e.Type
+	first := rules.chains[stored].at(version(e.Schema))
+	for l := first; l != nil; l = l.target.at(l.to) {
+		e.Type = l.becomes()
+	}
+	e.StoredType, e.TypesBetween = rules.storedName(stored, e.Type), rules.namesBetween(stored, e.Schema)
+	return first != nil
+}
+
 // LeadsTo reports whether a step gives events the type and version that this one has.
 func (r *Registry) LeadsTo(e *firn.Event) bool {
 	return r.For(firn.Category(e.Stream)).leadTo[typeVersion{e.Type, version(e.Schema)}]

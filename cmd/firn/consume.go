@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -52,7 +53,8 @@ acknowledges the event. To sign the requests, set ` + secretVariable + ` or use
 --header-file.
 
 If the command or webhook fails, the event is redelivered. After the group's last
-attempt, it is parked in the group's dead letter queue.
+attempt, it is parked in the group's dead letter queue. An event that cannot be upcast
+is parked at once.
 
 With --kafka, events are sent in batches, as CloudEvents keyed by stream. Each event is
 acknowledged once the brokers have confirmed it.
@@ -102,7 +104,7 @@ See firn docs reference/groups, and firn docs guides/integrations for Kafka.`,
 	f.BoolVar(&o.binary, "binary", false, "with --post: use CloudEvents binary mode instead of structured mode")
 	f.StringVar(&o.secretFile, "secret-file", "", "with --post: file of secrets to sign requests with, one per line (environment: "+secretVariable+")")
 	f.StringVar(&o.headerFile, "header-file", "", "with --post: file of extra headers to send, one NAME: VALUE per line (environment: "+headersVariable+")")
-	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit once the group has passed every event that was committed when the command started, including redeliveries")
+	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit once the group has passed every event that was committed when the command started, including redeliveries; the status is 1 if one of them is parked")
 	o.kafka.add(f)
 	return cmd
 }
@@ -144,8 +146,8 @@ func runConsume(s *session, o *consumeOptions) error {
 			return err
 		}
 		waiting.Go(func() {
-			_, err := s.db.WaitGroup(ctx, o.group, head)
-			stop(err)
+			parked, err := s.db.WaitGroup(ctx, o.group, head)
+			stop(errors.Join(err, errParked(o.group, parked)))
 		})
 	}
 	err = consume(ctx)
@@ -153,7 +155,7 @@ func runConsume(s *session, o *consumeOptions) error {
 	stop(nil)
 	waiting.Wait()
 	if err == nil && s.ctx.Err() == nil && stopped != context.Canceled {
-		err = stopped // the group could not be waited for
+		err = stopped // events are parked, or the group could not be waited for
 	}
 	if err != nil {
 		return s.followed(err)

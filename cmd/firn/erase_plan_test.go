@@ -92,6 +92,22 @@ func TestADryRunCountsUnhandledEvents(t *testing.T) {
 		`"unhandled":[{"group":"lags","events":1,"parked":0},{"group":"parks","events":2,"parked":1}]`)
 }
 
+func TestAnErasureListsGroupsWithCopies(t *testing.T) {
+	t.Parallel()
+	n := startErasingNode(t)
+	n.store("c:1", "Ada", "a-1", "a-1", "b-1")
+	for _, group := range []string{"mail --category a", "wide --all", "told --all --erasures", "late --all --from end", "other --all --types U"} {
+		name, _, _ := strings.Cut(group, " ")
+		n.prints(exitDone, "group create "+group)
+		n.prints(exitDone, "consume "+name+" --until-caught-up")
+	}
+	n.prints(exitDone, "group create idle --all")
+	const findings = `"findings":[{"kind":"delivered","detail":"mail","events":2},{"kind":"delivered","detail":"wide","events":3}]`
+	for _, line := range []string{"erase --subject c:1 --dry-run", "erase --subject c:1 --yes", "erase --subject c:1 --yes", "erase list"} {
+		n.prints(exitDone, line, findings)
+	}
+}
+
 func TestRemoveATenant(t *testing.T) {
 	t.Parallel()
 	n, secret := startErasingNode(t), rand.Text()

@@ -70,7 +70,7 @@ func TestTeams(t *testing.T) {
 		{ann, "snapshot delete order-77", 0, `"removed":0`},
 
 		{boss, "append job-1\u200b2 --type T\u009b31m", 0, ""},
-		{boss, `consume g --exec 'printf "\033[31mRED\007\n" >&2; exit 1' --until-caught-up`, 0, `\u001b[31mRED\u0007`},
+		{boss, `consume g --exec 'printf "\033[31mRED\007\n" >&2; exit 1' --until-caught-up`, exitOther, `\u001b[31mRED\u0007`},
 		{boss, "group parked g -o table", 0, `\u001b[31mRED\u0007`},
 		{boss, "read --category job -o table", 0, `T\u009b31m`},
 		{boss, "streams -o table", 0, `job-1\u200b2`},

@@ -19,7 +19,8 @@ func newWaitCommand(c *console) *cobra.Command {
 		Short: "Wait until a group has processed all events up to a position",
 		Long: `Wait until a consumer group has passed position P, which means that each of the group's
 events up to P has been acknowledged, skipped or parked. P is a position, such as the
-position printed by firn append, or end for all existing events.
+position printed by firn append, or end for all existing events. The exit status is 1 if
+one of these events is parked.
 
 The command waits indefinitely and reports that it is still waiting, unless --timeout is
 given.`,
@@ -60,9 +61,18 @@ func runWait(s *session, group string, to firn.Point) error {
 		case err != nil:
 			return err
 		default:
-			return s.print.Object(output.Text("group", group), output.Number("position", p), output.Number("parked", parked))
+			err = s.print.Object(output.Text("group", group), output.Number("position", p), output.Number("parked", parked))
+			return errors.Join(err, errParked(group, parked))
 		}
 	}
+}
+
+// errParked returns an error if a group has passed events by parking them.
+func errParked(group string, parked uint64) error {
+	if parked == 0 {
+		return nil
+	}
+	return fmt.Errorf("the group %s has %s; see what failed with firn group parked %[1]s, and then use firn group replay or firn group drop", group, plural(parked, "parked event"))
 }
 
 // waitFor waits for a group for as long as --timeout says.

@@ -30,15 +30,37 @@ func (b *Backlog) Has(e *firn.Event) (unhandled, parked bool, _ error) {
 	if err := b.readAsides(); err != nil {
 		return false, false, err
 	}
+	state := b.stateOf(e)
+	if state == firn.DeliveryParked { // also under an earlier filter
+		return true, true, nil
+	}
+	return state.Unhandled() && b.selects(e), false, nil
+}
+
+// MayHaveDelivered reports whether the group is past an event that it selects, or has failed on it.
+// Call Has first.
+func (b *Backlog) MayHaveDelivered(e *firn.Event) bool {
+	switch state, from := b.stateOf(e), b.group.From; state {
+	case firn.DeliveryPending, firn.DeliveryWaiting:
+		return false
+	case firn.DeliveryPassed:
+		return b.selects(e) && (from.Kind() != firn.PointPosition || e.Position >= from.Position())
+	default:
+		return state != firn.DeliveryHandled || b.selects(e)
+	}
+}
+
+func (b *Backlog) selects(e *firn.Event) bool {
+	q := query(&b.group)
+	return FollowsStream(&b.group, e.Stream) && q.WantsEvent(e)
+}
+
+func (b *Backlog) stateOf(e *firn.Event) firn.DeliveryState {
 	key := asideKey{e.Position, e.Stream}
 	place := engine.Place{Stream: e.Stream, Revision: uint64(e.Revision), Position: e.Position}
 	s := standing{Place: place, stream: &streamStanding{holder: b.holders[e.Stream]}, aside: b.asides[key], mark: b.marks[key]}
 	s.decide(&b.progress)
-	if s.state == firn.DeliveryParked { // also under an earlier filter
-		return true, true, nil
-	}
-	q := query(&b.group)
-	return s.state.Unhandled() && FollowsStream(&b.group, e.Stream) && q.WantsEvent(e), false, nil
+	return s.state
 }
 
 // readAsides reads them all at once, because a caller asks about many events.

@@ -20,6 +20,15 @@ func (u *Consumer) Detach() {
 	u.got = nil
 }
 
+// Wait returns when the consumer is closed, or its coordinator has ended. A detached consumer closes
+// itself once it holds nothing.
+func (u *Consumer) Wait() {
+	select {
+	case <-u.gone:
+	case <-u.c.ended:
+	}
+}
+
 // GiveBackAll returns the deliveries of a consumer that has begun none of them.
 // That is no attempt.
 func (u *Consumer) GiveBackAll() {
@@ -36,9 +45,11 @@ func (u *Consumer) GiveBackAll() {
 	c.takeBack(back)
 }
 
-// forgetIfDone removes a detached consumer that holds nothing. The caller holds mu.
+// forgetIfDone closes a detached consumer that holds nothing. The caller holds mu.
 func (c *Coordinator) forgetIfDone(u *Consumer) {
-	if u.detached && u.holds == 0 {
+	if u.detached && u.holds == 0 && !u.closed {
+		u.closed = true
+		close(u.gone)
 		delete(c.consumers, u)
 	}
 }

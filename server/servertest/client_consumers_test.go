@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	stdlog "log"
-	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -61,39 +59,57 @@ func TestAggregateKnowsThatItIsPartial(t *testing.T) {
 	}
 }
 
-func TestHandleReportsFailedUpcasts(t *testing.T) {
+func TestAGroupParksWhatCannotBeUpcast(t *testing.T) {
+	t.Parallel()
 	db := newest(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial())
-	defer stdlog.SetOutput(stdlog.Writer())
-	done, err := db.Append(t.Context(), firn.To("s-1", firn.None, firn.Draft{Type: "T", Data: []byte(`"x"`)}))
-	source := []byte("{upcaster: s, category: s, steps: [{type: T, from: 1, to: 2, jq: tonumber}]}")
-	if err := errors.Join(err, errorOf(db.Define(t.Context(), firn.UpcasterDefinition, "s", source, firn.None))); err != nil {
-		t.Fatal(err)
+	define := func(jq string) {
+		source := "{upcaster: s, category: s, steps: [{type: T, from: 1, to: 2, renameType: U, jq: '" + jq + "'}]}"
+		succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "s", []byte(source), firn.Any))(t)
 	}
-	for _, strict := range []bool{false, true} {
-		group, log, handled := fmt.Sprint(strict), new(servertest.Log), false
-		if _, err := db.CreateGroup(t.Context(), firn.Group{Name: group, Category: "s"}); err != nil {
-			t.Fatal(err)
-		}
+	define("tonumber")
+	done := succeeds(db.Append(t.Context(), firn.To("s-1", firn.None, firn.Draft{Type: "T", Data: []byte(`"x"`)}, firn.Draft{Type: "T", Data: []byte(`"7"`)})))(t)
+	handle := func(group string) (handled string, parked uint64) {
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
 		go func() {
-			o := client.HandleOptions{Strict: strict, Logger: slog.New(slog.NewTextHandler(log, nil))}
-			if !strict {
-				o.Logger = nil
-				stdlog.SetOutput(log)
-			}
-			ended <- client.Handle(ctx, db, group, o, func(context.Context, firn.Delivery) error {
-				handled = true
+			ended <- client.Handle(ctx, db, group, client.HandleOptions{}, func(_ context.Context, d firn.Delivery) error {
+				handled += fmt.Sprintf("%s/%d ", d.Event.Data, d.Attempt)
 				return nil
 			})
 		}()
 		parked, err := db.WaitGroup(ctx, group, done.Position)
 		stop()
-		if err := errors.Join(err, <-ended); err != nil || handled == strict || (parked == 1) != strict {
-			t.Errorf("strict: %t, handled: %t, %d parked, %v", strict, handled, parked, err)
+		if err := errors.Join(err, <-ended); err != nil {
+			t.Fatal(err)
 		}
-		if !strings.Contains(log.String(), "could not be upcast") {
-			t.Errorf("strict: %t; the log is %q", strict, log)
+		return handled, parked
+	}
+	for _, c := range []struct {
+		group   firn.Group
+		handled string
+		parked  uint64
+	}{
+		{firn.Group{Name: "ordered"}, "", 1},
+		{firn.Group{Name: "unordered", Unordered: true}, "7/1 ", 1},
+		{firn.Group{Name: "pinned", Unordered: true, Strategy: firn.PinnedByStream}, "7/1 ", 1},
+		{firn.Group{Name: "new-name", Types: []string{"U"}, OnPark: firn.ParkContinues}, "7/1 ", 1},
+		{firn.Group{Name: "other", Types: []string{"V"}}, "", 0},
+	} {
+		c.group.Category = "s"
+		succeeds(db.CreateGroup(t.Context(), c.group))(t)
+		if handled, parked := handle(c.group.Name); handled != c.handled || parked != c.parked {
+			t.Errorf("%s: handled %q, %d parked", c.group.Name, handled, parked)
 		}
+	}
+	for p, err := range db.Parked(t.Context(), "ordered") {
+		if err != nil || p.Attempts != 1 || !strings.Contains(p.Reason, "could not be upcast") {
+			t.Errorf("parked: %+v, %v", p, err)
+		}
+	}
+
+	define("tonumber? // 0")
+	succeeds(db.Replay(t.Context(), "ordered", firn.ParkedSelection{All: true}))(t)
+	if handled, parked := handle("ordered"); handled != "0/1 7/1 " || parked != 0 {
+		t.Errorf("after the correction: handled %q, %d parked", handled, parked)
 	}
 }

@@ -288,7 +288,7 @@ func TestUpcastDeliveries(t *testing.T) {
 		return got
 	}
 	for name, want := range map[string][]string{
-		"all":   {`OrderPlaced 2 {"customer":"ann","currency":"EUR"} `, `OrderPlaced 0 [] fault`, `OrderPaid 1 {"n":1} `, `OrderPaid 0 {"n":2} `},
+		"all":   {`OrderPlaced 2 {"customer":"ann","currency":"EUR"} `, `OrderPaid 1 {"n":1} `, `OrderPaid 0 {"n":2} `},
 		"paid":  {`OrderPaid 1 {"n":1} `, `OrderPaid 0 {"n":2} `},
 		"paied": {`OrderPaid 1 {"n":1} `},
 	} {

@@ -184,6 +184,29 @@ func TestTokensEnd(t *testing.T) {
 	wantKind(t, "an append with a token that was replaced", err, firn.ErrUnauthenticated)
 }
 
+func TestAConsumerSettlesAfterTheOverlap(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, 1)
+	token := defineUser(t, c.Dial(), "ann", firn.RoleAdmin)
+	ann := as(t, c.Addresses, token)
+	put(t, ann, "order-1")
+	succeeds(ann.CreateGroup(t.Context(), firn.Group{Name: "g", Category: "order", Lease: time.Hour}))(t)
+	consumer := succeeds(ann.Consume(t.Context(), "g", 1))(t)
+	defer consumer.Close()
+	for d, err := range consumer.Deliveries(t.Context()) {
+		if err != nil {
+			wantKind(t, "the drained consumer", err, firn.ErrUnauthenticated)
+			break
+		}
+		going := follow(t, ann, firn.Query{All: true})
+		changeUser(t, ann, "ann", firn.UserChange{Token: new(firn.TokenHash(firn.NewToken())), Overlap: time.Second})
+		going.wantEnd(t, firn.ErrUnauthenticated)
+		if err := consumer.Settle(t.Context(), firn.Settlement{Token: d.Token, Outcome: firn.Ack}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestKnownEverywhere: who was added is known to each node from the moment at which
 // that is acknowledged, and who was removed is refused, where the call is
 // linearizable.

@@ -112,21 +112,15 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
         next(db.follow("bad-1", strict=True))
     assert isinstance(next(db.follow("bad-1")), firn.Event)
 
-    def work(group: str, strict: bool) -> tuple[list[str], int]:
-        stop, handled = threading.Event(), []
+    stop, handled = threading.Event(), []
 
-        def handler(delivery: firn.Delivery) -> None:
-            handled.append(delivery.event.stream)
-            if delivery.event.stream == "bad-2":
-                stop.set()
+    def handler(delivery: firn.Delivery) -> None:
+        handled.append(delivery.event.stream)
+        stop.set()
 
-        db.declare_group(group, category="bad")
-        db.work(group, handler, stop=stop, strict=strict)
-        return handled, db.wait_for_group(group)
-
-    assert work("lenient", False) == (["bad-1", "bad-2"], 0)
-    assert work("strict", True) == (["bad-2"], 1)
-    assert caplog.text.count("could not be upcast") == 3
+    db.declare_group("bad", category="bad")
+    db.work("bad", handler, stop=stop)
+    assert (handled, db.wait_for_group("bad")) == (["bad-2"], 1)
 
 
 @pytest.mark.parametrize("backwards", [False, True])

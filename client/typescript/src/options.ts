@@ -65,7 +65,7 @@ export const optionsOf = {
     ...{ checkpoint: text, checkpointTime: any, strict: flag, erasures: flag },
   } satisfies Known<FollowOptions & { erasures: boolean }>,
   work: {
-    ...{ concurrency: number, batch: number, signal, strict: flag, onError: callback },
+    ...{ concurrency: number, batch: number, signal, onError: callback },
   } satisfies Known<WorkOptions>,
   outstanding: { ...call, from: number, count: number } satisfies Known<OutstandingOptions>,
   redeliver: {

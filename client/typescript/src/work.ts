@@ -73,8 +73,6 @@ export interface WorkOptions {
   batch?: number;
   /** Stops the worker once its running handlers have finished. */
   signal?: AbortSignal;
-  /** Park an event that could not be upcast, instead of handling it. `onError` is told either way. */
-  strict?: boolean;
   /** Is told what handlers throw, and of errors that the worker survives. Default: the console. */
   onError?: (error: unknown, event?: Recorded) => void;
 }
@@ -183,12 +181,8 @@ export class Worker<E extends EventShape> {
   async #handle(taken: TakenDelivery, lease: Lease): Promise<Answer> {
     const { token } = taken;
     const event = decodeEvent(taken.event);
-    if (event.fault) {
-      const error = faultOf(event);
-      this.#report(error, event);
-      const parks = this.#options.strict || this.#events;
-      if (parks) return { token, outcome: "park", reason: reasonOf(error) };
-    }
+    // A node of 0.6 leaves this to its clients.
+    if (event.fault) return { token, outcome: "park", reason: reasonOf(faultOf(event)) };
     try {
       const run = async () => {
         // An event that does not fit is retried: during a rollout, a newer worker may get it.

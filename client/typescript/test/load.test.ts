@@ -106,21 +106,17 @@ test("a failed upcast is not passed in silence", async (t) => {
   assert.equal((await firn.follow({ stream }).next()).value?.kind, "event");
   assert.equal(warn.mock.callCount(), 1);
 
-  for (const strict of [false, true]) {
-    const group = `strict-${strict}`;
-    const seen: string[] = [];
-    const done = new AbortController();
-    const handler = (event: Recorded) => {
-      seen.push(event.stream);
-      if (event.stream === "bad-2") done.abort();
-    };
-    const onError = (error: unknown) => seen.push((error as ProgramError).kind);
-    await firn.declareGroup(group, { category: "bad" });
-    await firn.work(group, handler, { strict, onError, signal: done.signal });
-    assert.deepEqual(seen, strict ? ["program", "bad-2"] : ["program", "bad-1", "bad-2"]);
-    const { parked } = await (await fetch(`${addresses[0]}/v1/groups/${group}/parked`)).json();
-    assert.equal(parked.length, strict ? 1 : 0);
-  }
+  const seen: string[] = [];
+  const done = new AbortController();
+  const handler = (event: Recorded) => {
+    seen.push(event.stream);
+    done.abort();
+  };
+  await firn.declareGroup("bad", { category: "bad" });
+  await firn.work("bad", handler, { signal: done.signal });
+  assert.deepEqual(seen, ["bad-2"]);
+  const { parked } = await (await fetch(`${addresses[0]}/v1/groups/bad/parked`)).json();
+  assert.match(parked[0].reason, /could not be upcast/);
 });
 
 test("a pinned load reads each page once", async () => {

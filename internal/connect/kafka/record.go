@@ -30,9 +30,6 @@ func recordOf(e *firn.Event) *kgo.Record {
 			r.Value = e.Data
 		}
 	}
-	if e.Fault != nil {
-		r.Headers = append(r.Headers, kgo.RecordHeader{Key: "firn-fault", Value: []byte(e.Fault.Message)})
-	}
 	return r
 }
 

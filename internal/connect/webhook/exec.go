@@ -85,7 +85,6 @@ func (x *Exec) Handle(ctx context.Context, d firn.Delivery) error {
 // environment is what a command is told beside the event.
 func environment(group string, d *firn.Delivery) []string {
 	return []string{
-		"FIRN_FAULT=" + faultOf(&d.Event),
 		"FIRN_GROUP=" + group,
 		"FIRN_STREAM=" + d.Event.Stream,
 		"FIRN_REVISION=" + strconv.FormatUint(uint64(d.Event.Revision), 10),

@@ -108,9 +108,6 @@ func (p *Post) request(ctx context.Context, d *firn.Delivery) (*http.Request, er
 	header.Set("Firn-Attempt", strconv.FormatUint(uint64(d.Attempt), 10))
 	header.Set("Firn-Last-Attempt", strconv.FormatBool(d.LastAttempt))
 	header.Set("Firn-Replay", strconv.FormatBool(d.Replay))
-	if fault := faultOf(&d.Event); fault != "" {
-		header.Set("Firn-Fault", fault)
-	}
 	sign(header, p.Secrets, id, p.now(), body)
 	return r, nil
 }

@@ -99,10 +99,11 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	if err == nil && t.subject != "" && !r.Force {
 		t.balances = t.newBalances()
 	}
-	if err == nil {
-		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
-	}
 	if err != nil {
+		return firn.Erasure{}, err
+	}
+	counts := newUnhandled(t, groups, x.now())
+	if err := t.plan(ctx, &e, x.now(), counts); err != nil {
 		return firn.Erasure{}, err
 	}
 	earlier, err := x.lastOf(ctx, &e)
@@ -124,6 +125,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	if err := t.checkPermanent(ctx, &e, x.now()); err != nil {
 		return firn.Erasure{}, err
 	}
+	e.Findings = append(e.Findings, counts.findings()...)
 	return e, x.checkHarm(ctx, t, &e, &r)
 }
 
@@ -156,11 +158,11 @@ func (x *Eraser) checkHarm(ctx context.Context, t *target, e *firn.Erasure, r *f
 
 // Erase makes an erasure, and returns its id. repeated says that it was made before: under the same
 // id, or under another one that has left nothing to do.
-func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
+func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest, groups ...Group) (id firn.ID, repeated bool, err error) {
 	err = x.inTurn(ctx, func(s *steps) error {
 		if id.IsZero() || repeated {
 			var err error
-			if id, repeated, err = s.begin(ctx, actor, r); err != nil {
+			if id, repeated, err = s.begin(ctx, actor, r, groups); err != nil {
 				return err
 			}
 		}
@@ -170,7 +172,7 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 }
 
 // begin records a request or its repetition.
-func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
+func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest, groups []Group) (id firn.ID, repeated bool, err error) {
 	known, err := s.Find(ctx, r.ID, nil)
 	same := known.Target() == r.Target()
 	if err == nil && !known.ID.IsZero() && !same {
@@ -180,7 +182,7 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 	if err != nil || !known.ID.IsZero() && !hasFailed {
 		return known.ID, true, err
 	}
-	e, err := s.Plan(ctx, r)
+	e, err := s.Plan(ctx, r, groups...)
 	if err == nil && e.Repeated {
 		err = s.repeat(ctx, actor, &e, &r)
 	}
@@ -199,6 +201,9 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 // request records an erasure. again says that another history has accepted it.
 func (s *steps) request(ctx context.Context, e *firn.Erasure, again bool) error {
 	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested, Findings: e.Findings, Accepted: e.Accepted}
+	if i := slices.IndexFunc(e.Findings, func(f firn.ErasureFinding) bool { return f.Kind == firn.FindingDelivered }); i >= 0 {
+		data.Findings, data.Delivered = e.Findings[:i], e.Findings[i:]
+	}
 	item := &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)}
 	if again {
 		s.admitPermanent(item)

@@ -36,6 +36,9 @@ type step struct {
 	Rules     json.RawMessage `json:"rules,omitempty"`
 	Requested time.Time       `json:"requested,omitzero"` // if a restore repeats the erasure
 
+	// requested: the findings about groups. No later check could make them again, so they are kept apart
+	Delivered []firn.ErasureFinding `json:"delivered,omitempty"`
+
 	// applied
 	Streams   uint64             `json:"streams,omitempty"` // of a tenant
 	Schedules uint64             `json:"schedules,omitempty"`
@@ -70,6 +73,7 @@ type entry struct {
 	firn.Erasure
 	finishedAt firn.Position         // a purge after this covers it; 0: it is under way
 	predicted  []firn.ErasureFinding // while it is under way
+	delivered  []firn.ErasureFinding
 
 	purgeRequests []firn.ID // the repetitions that have asked for a purge
 }
@@ -141,7 +145,7 @@ func (l *Ledger) add(e *firn.Event) error {
 			s.Requested = e.Time
 		}
 		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested, Accepted: s.Accepted}}
-		n.Prefix, n.predicted = PrefixOf(&n.Erasure), s.Findings
+		n.Prefix, n.predicted, n.delivered = PrefixOf(&n.Erasure), s.Findings, s.Delivered
 		n.StreamPrefixes = streamPrefixesOf(n.Request())
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
 	case typeApplied:
@@ -229,6 +233,7 @@ func (l *Ledger) firstConfirmation(node string, from firn.Position) (c confirmat
 // describe returns an erasure with what the members have confirmed.
 func (l *Ledger) describe(n *entry, members []string) firn.Erasure {
 	e, first := n.Erasure, l.firstConfirmation("", n.finishedAt)
+	e.Findings = slices.Concat(e.Findings, n.delivered)
 	e.BackupsUntil, e.OtherHistories = first.BackupsUntil, first.OtherHistories
 	for _, id := range members {
 		e.Nodes = append(e.Nodes, firn.ErasureNode{ID: id, Purged: l.firstConfirmation(id, n.finishedAt).at})

@@ -14,8 +14,11 @@ type Group struct {
 	WithDeleted bool // see [group.Options]
 }
 
-// unhandled counts the events of a plan that groups have yet to handle.
+// unhandled counts the events of a plan that groups have yet to handle, and those that
+// groups without erasures have delivered.
 type unhandled struct {
+	delivered map[string]uint64 // by group; it has only those without erasures
+
 	target *target
 	now    time.Time
 	groups []groupCount
@@ -29,7 +32,12 @@ type groupCount struct {
 }
 
 func newUnhandled(t *target, groups []Group, now time.Time) *unhandled {
-	u := &unhandled{target: t, now: now}
+	u := &unhandled{target: t, now: now, delivered: map[string]uint64{}}
+	for i := range groups {
+		if !groups[i].Erasures {
+			u.delivered[groups[i].Name] = 0
+		}
+	}
 	for _, g := range groups {
 		u.groups = append(u.groups, groupCount{firn.ErasureGroup{Group: g.Name}, group.NewBacklog(t.engine, g.Group), g.WithDeleted})
 	}
@@ -60,6 +68,9 @@ func (u *unhandled) count(ctx context.Context, stored *firn.Event) error {
 		if parked {
 			g.Parked++
 		}
+		if _, counts := u.delivered[g.Group]; counts && g.backlog.MayHaveDelivered(&e) {
+			u.delivered[g.Group]++
+		}
 	}
 	return nil
 }
@@ -81,6 +92,16 @@ func (u *unhandled) result() (all []firn.ErasureGroup) {
 	for _, g := range u.groups {
 		if g.Events > 0 {
 			all = append(all, g.ErasureGroup)
+		}
+	}
+	return all
+}
+
+// findings names the groups whose consumers keep their copies.
+func (u *unhandled) findings() (all []firn.ErasureFinding) {
+	for _, g := range u.groups {
+		if n := u.delivered[g.Group]; n > 0 && len(all) < namedStreamsMax {
+			all = append(all, firn.ErasureFinding{Kind: firn.FindingDelivered, Detail: g.Group, Events: n})
 		}
 	}
 	return all

@@ -99,3 +99,14 @@ func TestUnsupportedNamesAreRefused(t *testing.T) {
 	s.fails(err, codes.Unimplemented, "persistent")
 	s.equal(s.read(whole("$$$ce-"+s.name)), "missing")
 }
+
+func TestOnlySelectedFaultsAreParked(t *testing.T) {
+	s := newSession(t)
+	p := must(s.createOnAll(&pb.FilterOptions{EventType: &pb.FilterOptions_Expression{Regex: "^" + s.name + ".*Wanted$"}}))
+	steps := `[{type: @Old, from: 1, to: 2, renameType: @Wanted, jq: error}, {type: @Other, from: 1, to: 2, jq: error}]`
+	source := strings.ReplaceAll(`{upcaster: @, category: @, steps: `+steps+`}`, "@", s.name)
+	must(s.native().Define(s.ctx, firn.UpcasterDefinition, s.name, []byte(source), firn.None))
+	s.write(s.name+"-1", s.name+"Other", s.name+"Old", s.name+"AlsoWanted")
+	s.equal(p.join(1).next(), s.name+"AlsoWanted0")
+	s.equal(p.info().ParkedMessageCount, 1)
+}

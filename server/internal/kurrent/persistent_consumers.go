@@ -17,7 +17,7 @@ type consumers struct {
 	byID map[subscriptionID][]*consumer
 }
 
-func (s persistent) join(ctx context.Context, c *consumer) error {
+func (s persistent) join(ctx context.Context, c *consumer, p *presenter) error {
 	caller, err := s.guard.WhoAmI(ctx)
 	if err != nil {
 		return err
@@ -27,7 +27,14 @@ func (s persistent) join(ctx context.Context, c *consumer) error {
 	if err := s.consumers.add(c); err != nil {
 		return err
 	}
-	if c.group, err = s.guard.ConsumeWithDeleted(ctx, c.def.groupName(), uint32(c.window)); err != nil {
+	has := func(ctx context.Context, e *firn.Event) (bool, error) {
+		ok, err := p.has(ctx, e)
+		if ok && p.isView() {
+			e = p.linkTo(e)
+		}
+		return ok && e.Revision >= c.def.Floor, err
+	}
+	if c.group, err = s.guard.ConsumeWithDeleted(ctx, c.def.groupName(), uint32(c.window), has); err != nil {
 		s.consumers.remove(c)
 	}
 	return c.def.translate(err)

@@ -40,7 +40,7 @@ func (s persistent) Read(call persistentpb.PersistentSubscriptions_ReadServer) e
 		return err
 	}
 	c := &consumer{def: def, lease: info.Group.Lease, window: min(o.BufferSize, inFlightMax), end: end}
-	if err := s.join(ctx, c); err != nil {
+	if err := s.join(ctx, c, &p); err != nil {
 		return err
 	}
 	defer s.leave(c)

@@ -19,6 +19,8 @@ type Caller struct {
 	token     Hash
 	hasToken  bool
 
+	beyondToken bool // see [Account.BeyondToken]
+
 	isJWT    bool
 	jwt      *issuers.Token // nil: the token is no JWT, or the node has no issuers
 	verified access.Actor   // see [Account.BeyondToken]

@@ -50,9 +50,9 @@ func (a *Account) ProviderTokenEnd(c Caller) time.Time {
 	return c.jwt.End()
 }
 
-// BeyondToken returns a caller that stays this account when the provider's token has ended.
-// Changes of the account's user still apply to it.
+// BeyondToken returns a caller that stays this account when its token has ended, if there can be a
+// successor: a provider's, or the token that it has overlapped. Changes of the user still apply to it.
 func (a *Account) BeyondToken(c Caller) Caller {
-	c.verified = a.actor
+	c.verified, c.beyondToken = a.actor, true
 	return c
 }

@@ -66,7 +66,8 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 func (t *Table) findByToken(c Caller, now time.Time) (found *Account, err error) {
 	token := c.token
 	for _, h := range t.byToken[key(&token)] {
-		if !h.token.Hash.Equal(&token) || expired(h.token.Until, now) {
+		outlives := c.beyondToken && !expired(h.account.Tokens[0].Until, now) // the newest is first
+		if !h.token.Hash.Equal(&token) || expired(h.token.Until, now) && !outlives {
 			continue
 		}
 		if found != nil && found != h.account { // a node of an older release has accepted that

@@ -77,10 +77,15 @@ type Consumer struct {
 	user     *security.Account // needs the right to consume whatever the group comes to follow; nil: no door's
 	version  uint64            // of the definition from which selected is
 	selected firn.Group
+	filter   EventFilter // of a door that skips events itself; may be nil
 }
 
+// EventFilter reports whether a door passes an event on.
+type EventFilter func(context.Context, *firn.Event) (bool, error)
+
 // Next is like that of the group's consumer. It skips events that the group
-// does not select after upcasting, or since its filter has changed.
+// does not select after upcasting, or since its filter has changed. It parks those that
+// cannot be upcast, because a retry would fail again, and a handler would misread them.
 func (u *Consumer) Next(ctx context.Context, most int) ([]group.Delivery, error) {
 	return u.next(ctx, ctx, most)
 }
@@ -100,22 +105,23 @@ func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, err
 			return deliveries, nil
 		}
 		shown := make([]group.Delivery, 0, len(deliveries))
-		var skipped []firn.Settlement
-		for i := range deliveries {
-			d := deliveries[i]
-			var typ string
-			if d.Stored, typ, err = u.p.record(ctx, d.Stored); err != nil {
+		var answers []firn.Settlement
+		for _, d := range deliveries {
+			wanted, err := u.upcast(ctx, &d.Stored)
+			switch {
+			case err != nil:
 				u.giveBack(ctx, deliveries)
 				return nil, err
-			}
-			if u.wants(typ, &d.Stored) {
+			case !wanted:
+				answers = append(answers, firn.Settlement{Token: d.Token, Outcome: firn.Skip})
+			case d.Fault != nil:
+				answers = append(answers, firn.Settlement{Token: d.Token, Outcome: firn.Park, Reason: d.Fault.Message})
+			default:
 				shown = append(shown, d)
-			} else {
-				skipped = append(skipped, firn.Settlement{Token: d.Token, Outcome: firn.Skip})
 			}
 		}
-		if len(skipped) > 0 {
-			if _, err := u.Settle(ctx, skipped); err != nil {
+		if len(answers) > 0 {
+			if _, err := u.Settle(ctx, answers); err != nil {
 				return nil, err
 			}
 		}
@@ -144,15 +150,26 @@ func (u *Consumer) readDefinition() error {
 	return err
 }
 
-// wants reports whether the group selects a record whose type is typ today. It does not look at tags:
+// upcast upcasts a record, and reports whether the group selects it then. It does not look at tags:
 // derived ones are missing while their rules change.
-func (u *Consumer) wants(typ string, stored *record.Stored) bool {
-	g := &u.selected
-	if !group.FollowsStream(g, stored.Stream) {
-		return false
+func (u *Consumer) upcast(ctx context.Context, stored *record.Stored) (wanted bool, err error) {
+	var typ string
+	if *stored, typ, err = u.p.record(ctx, *stored); err != nil || !group.FollowsStream(&u.selected, stored.Stream) {
+		return false, err
 	}
-	// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
-	return firn.IsSystem(stored.Stream) || wantsStored(&firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes}, typ, stored)
+	q := firn.Query{Types: u.selected.Types, TypePrefixes: u.selected.TypePrefixes}
+	if stored.Fault == nil {
+		// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
+		return firn.IsSystem(stored.Stream) || wantsStored(&q, typ, stored), nil
+	}
+	e, err := u.p.decoder.Event(stored.Stream, stored.Bytes)
+	if err != nil || !u.p.sh.upcasters.Rename(&e) {
+		return true, err // nobody knows which type it should have
+	}
+	if wanted = q.WantsEvent(&e); wanted && u.filter != nil {
+		return u.filter(ctx, &e)
+	}
+	return wanted, nil
 }
 
 // giveBack returns deliveries that cannot be handed out now. That is no attempt.

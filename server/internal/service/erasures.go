@@ -109,8 +109,12 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	if err := b.replica.checkVersion(); err != nil {
 		return firn.Erasure{}, err
 	}
+	groups, err := b.erasureGroups()
+	if err != nil {
+		return firn.Erasure{}, err
+	}
 	if r.DryRun {
-		return b.planErasure(ctx, r)
+		return b.planErasure(ctx, r, groups)
 	}
 	if _, _, err := b.replica.Log.Leadership(); err != nil {
 		return firn.Erasure{}, err
@@ -118,7 +122,7 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	if r.ID.IsZero() {
 		r.ID = firn.NewID()
 	}
-	id, repeated, err := b.eraser.Erase(ctx, actor, r)
+	id, repeated, err := b.eraser.Erase(ctx, actor, r, groups...)
 	if err == nil {
 		s.options.Node.UploadErasures(ctx)
 		b.groups.outlastBuffers(ctx)
@@ -141,18 +145,22 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	return e, e.Err()
 }
 
-// planErasure makes a dry run.
-func (b *background) planErasure(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
+func (b *background) erasureGroups() ([]erasure.Group, error) {
 	store := b.replica.Engine
 	definitions, _ := store.Definitions(command.ClassGroup)
 	groups := make([]erasure.Group, len(definitions))
 	for i := range definitions {
 		g, err := b.service.shapes.of(store).storedSelection(&definitions[i])
 		if err != nil {
-			return firn.Erasure{}, err
+			return nil, err
 		}
 		groups[i] = erasure.Group{Group: g, WithDeleted: b.service.groupWithDeleted(&g)}
 	}
+	return groups, nil
+}
+
+// planErasure makes a dry run.
+func (b *background) planErasure(ctx context.Context, r firn.EraseRequest, groups []erasure.Group) (firn.Erasure, error) {
 	e, err := b.eraser.Plan(ctx, r, groups...)
 	if err != nil {
 		return e, err

@@ -11,13 +11,13 @@ import (
 // Consume is [Service.Consume]. The consumer ends with an error when the rights
 // of the caller change; its unsettled events go to other consumers.
 //
-// When a provider's token ends, the consumer gets nothing more, but ends only once it has answered
+// When a token ends that has a successor, the consumer gets nothing more, but ends only once it has answered
 // what it has. So a renewal neither repeats an event nor uses up an attempt.
 func (g Guard) Consume(ctx context.Context, name string, inFlight uint32) (GroupConsumer, error) {
-	return g.consume(ctx, name, inFlight, false)
+	return g.consume(ctx, name, inFlight, false, nil)
 }
 
-func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesDeleted bool) (GroupConsumer, error) {
+func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesDeleted bool, filter EventFilter) (GroupConsumer, error) {
 	const doing = "consume from a group"
 	if _, err := g.requireGroup(ctx, firn.RightConsume, doing, name); err != nil {
 		return nil, err
@@ -33,17 +33,15 @@ func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesD
 		return nil, errors.Join(err, u.Close())
 	}
 	g.auditRead(who, "group", name)
-	u.user = who.Account
+	u.user, u.filter = who.Account, filter
 	protocol := g.s.options.Connections.Door(who.caller.Addresses())
 	if protocol == "client" {
 		protocol = "tcp"
 	}
 	u.SetCaller(who.asConsumer(protocol))
 	guarded := &guardedConsumer{Consumer: u, guard: g}
-	if who.FromProvider() {
-		guarded.token = g.s.Callers.watch(who, u.Drain)
-		who.caller = who.BeyondToken(who.caller)
-	}
+	guarded.token = g.s.Callers.watch(who, u.Drain)
+	who.caller = who.BeyondToken(who.caller)
 	guarded.watch = g.s.Callers.watch(who, func() { u.Close() })
 	return guarded, nil
 }
@@ -53,13 +51,13 @@ type guardedConsumer struct {
 	*Consumer
 	guard Guard
 	watch *watch
-	token *watch // also ends with a provider's token; nil: the caller has none
+	token *watch // also ends with a token that has a successor
 }
 
 // Next is [Consumer.Next].
 func (u *guardedConsumer) Next(ctx context.Context, most int) ([]group.Delivery, error) {
 	deliveries, err := u.Consumer.Next(ctx, most)
-	if u.token != nil && u.token.ended() != nil {
+	if u.token.ended() != nil {
 		if err == nil {
 			u.giveBack(ctx, deliveries)
 			deliveries, err = u.Consumer.Next(ctx, most) // waits until it is drained
@@ -90,7 +88,7 @@ func (u *guardedConsumer) Answer(answers []firn.Settlement) func(context.Context
 // Extend is refused once the caller's token has ended, or it could hold its deliveries for good.
 func (u *guardedConsumer) Extend(tokens []firn.Token) (void int, err error) {
 	for _, w := range []*watch{u.watch, u.token} {
-		if w != nil && w.ended() != nil {
+		if w.ended() != nil {
 			return 0, u.guard.refused(w.who, w.ended())
 		}
 	}
@@ -100,8 +98,6 @@ func (u *guardedConsumer) Extend(tokens []firn.Token) (void int, err error) {
 // Close leaves the group.
 func (u *guardedConsumer) Close() error {
 	u.guard.s.Callers.unwatch(u.watch)
-	if u.token != nil {
-		u.guard.s.Callers.unwatch(u.token)
-	}
+	u.guard.s.Callers.unwatch(u.token)
 	return u.Consumer.Close()
 }

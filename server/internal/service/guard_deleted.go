@@ -26,9 +26,9 @@ func (g Guard) FollowWithDeleted(ctx context.Context, q firn.Query) (Subscriptio
 }
 
 // ConsumeWithDeleted is like Consume, and also joins the groups that
-// [Options.GroupWithDeleted] selects.
-func (g Guard) ConsumeWithDeleted(ctx context.Context, name string, inFlight uint32) (GroupConsumer, error) {
-	return g.consume(ctx, name, inFlight, true)
+// [Options.GroupWithDeleted] selects. It parks no event that the door's filter would skip.
+func (g Guard) ConsumeWithDeleted(ctx context.Context, name string, inFlight uint32, filter EventFilter) (GroupConsumer, error) {
+	return g.consume(ctx, name, inFlight, true, filter)
 }
 
 func (s *Service) groupWithDeleted(g *firn.Group) bool {

@@ -18,11 +18,9 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 	}
 	e, err := g.s.Erase(ctx, who.Name, r, progress)
 	if err == nil {
-		err = g.hideOthers(ctx, who, &e)
+		g.hideOthers(ctx, who, &e)
 	} else if record := asError(err).Erasure; record != nil {
-		if err := g.hideOthers(ctx, who, record); err != nil {
-			return firn.Erasure{}, err
-		}
+		g.hideOthers(ctx, who, record)
 		e = *record
 	}
 	if r.DryRun {
@@ -39,23 +37,29 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 }
 
 // hideOthers takes from a record the rules, and the names of streams and groups, that the caller may not know.
-func (g Guard) hideOthers(ctx context.Context, who principal, e *firn.Erasure) error {
+func (g Guard) hideOthers(ctx context.Context, who principal, e *firn.Erasure) {
 	if !who.seesAllErasures() {
 		e.Rules = nil
 	}
 	if !who.CoversAll(firn.RightErase, "") {
 		e.NearMisses = slices.DeleteFunc(e.NearMisses, func(m firn.ErasureMatch) bool { return !who.CoversAll(firn.RightErase, m.Prefix) })
 	}
-	if len(e.Unhandled) == 0 {
-		return nil
-	}
-	seen, err := g.Groups(ctx)
-	for i, u := range e.Unhandled {
-		if !slices.ContainsFunc(seen, func(of firn.Group) bool { return of.Name == u.Group }) {
-			e.Unhandled[i].Group = ""
+	hideGroup := func(name *string) {
+		if who.Defines() {
+			return
+		}
+		if found, _ := g.s.definedGroup(ctx, *name); found == nil || !who.seesGroup(found) { // in doubt it is hidden
+			*name = ""
 		}
 	}
-	return err
+	for i := range e.Unhandled {
+		hideGroup(&e.Unhandled[i].Group)
+	}
+	for i := range e.Findings {
+		if e.Findings[i].Kind == firn.FindingDelivered {
+			hideGroup(&e.Findings[i].Detail)
+		}
+	}
 }
 
 // requireErase checks the right to erase in all streams that a request can reach.
@@ -92,18 +96,16 @@ func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.
 	if err != nil {
 		return failed[firn.Erasure](err)
 	}
-	if who.seesAllErasures() {
-		return whileAllowed(g, who, g.s.Erasures(ctx, c))
-	}
-	if err := who.Require(firn.RightErase, "list erasures", ""); err != nil {
+	seesAll := who.seesAllErasures()
+	if err := who.Require(firn.RightErase, "list erasures", ""); err != nil && !seesAll {
 		return failed[firn.Erasure](g.refused(who, err))
 	}
 	return func(yield func(firn.Erasure, error) bool) {
 		for e, err := range whileAllowed(g, who, g.s.Erasures(ctx, c)) {
-			if err == nil && who.requireErase(e.Request()) != nil {
+			if err == nil && !seesAll && who.requireErase(e.Request()) != nil {
 				continue
 			}
-			e.Rules = nil
+			g.hideOthers(ctx, who, &e)
 			if !yield(e, err) {
 				return
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/server/internal/security"
 )
 
 // Poll asks for deliveries for a worker that keeps no connection.
@@ -18,9 +19,12 @@ type Poll struct {
 	Wait     time.Duration // for the first delivery
 }
 
+// bufferTime is more than a worker needs to start or release what it has prefetched.
+const bufferTime = 2 * time.Second
+
 // Take returns deliveries, or none if the wait is over. They last until they are
-// answered with [Guard.Answer], or their lease ends. After an error, also that of
-// the context, nothing was taken.
+// answered with [Guard.Answer], their lease ends, or the caller can no longer answer
+// them. After an error, also that of the context, nothing was taken.
 func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.Duration, err error) {
 	c, who, err := g.workFor(ctx, p.Group)
 	if err != nil {
@@ -48,6 +52,9 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 		if one, err = u.next(ctx, waiting, 1); err == nil {
 			taken, size = append(taken, one[0]), size+len(one[0].Bytes)
 		}
+		if end := who.End(who.caller); !end.IsZero() && end.Sub(g.s.machineNow()) < bufferTime {
+			p.Prefetch = 0 // without a new token, the worker could not release its buffer
+		}
 	}
 	if err == waiting.Err() {
 		err = nil
@@ -56,7 +63,25 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 		u.GiveBackAll()
 		return nil, 0, err
 	}
+	if len(taken) > 0 {
+		go g.watchTaken(who, u)
+	}
 	return taken, c.Lease(), nil
+}
+
+// watchTaken takes the deliveries of a poll back as soon as their answers would be refused. The end of a
+// token that has a successor is no reason: the worker may have the new one, and a handler may be running.
+func (g Guard) watchTaken(who principal, u *Consumer) {
+	who.caller = who.BeyondToken(who.caller)
+	mayAnswer := func(t *security.Table, now time.Time) error {
+		account, err := t.Resolve(who.caller, now)
+		if err != nil {
+			return err
+		}
+		return (&Consumer{engine: u.engine, name: u.name, user: account}).readDefinition()
+	}
+	defer g.s.Callers.unwatch(g.s.Callers.watchWhile(who, mayAnswer, func() { u.Close() }))
+	u.Wait()
 }
 
 // Answer settles deliveries of [Guard.Take]. It returns the number of void tokens.

@@ -19,6 +19,7 @@ type watch struct {
 	// Set by Callers.watch, then only read.
 	callers *Callers
 	who     principal
+	allowed func(*security.Table, time.Time) error
 	onCut   func()
 	gone    chan struct{} // closed when the call must end
 	until   time.Time     // the end of a provider's token; zero: the caller has none
@@ -34,7 +35,12 @@ type watch struct {
 // watch registers a long-running call of a caller; unwatch removes it. onCut,
 // which may be nil, is called if the call must end.
 func (c *Callers) watch(who principal, onCut func()) *watch {
-	w := &watch{callers: c, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProviderTokenEnd(who.caller)}
+	return c.watchWhile(who, who.checkUnchanged, onCut)
+}
+
+// watchWhile is like watch, but the call ends only once allowed returns an error.
+func (c *Callers) watchWhile(who principal, allowed func(*security.Table, time.Time) error, onCut func()) *watch {
+	w := &watch{callers: c, who: who, allowed: allowed, onCut: onCut, gone: make(chan struct{}), until: who.ProviderTokenEnd(who.caller)}
 	c.mu.Lock()
 	c.running[w] = struct{}{}
 	w.startTimer()
@@ -101,7 +107,7 @@ func (c *Callers) EndCalls(why error) {
 
 // check ends the call if its caller no longer has the right to make it.
 func (w *watch) check(t *security.Table, now time.Time) {
-	if err := w.who.checkUnchanged(t, now); err != nil {
+	if err := w.allowed(t, now); err != nil {
 		w.end(err)
 	}
 }

@@ -64,9 +64,6 @@ func (j job) deliver(due []service.Delivery) error {
 		bytes, n := 0, 0
 		for n < len(due) {
 			size := len(due[n].Stream) + len(due[n].Bytes) + namesBytes(due[n].StoredType, due[n].TypesBetween) + around
-			if f := due[n].Fault; f != nil {
-				size += len(f.Message)
-			}
 			if n > 0 && bytes+size > min(batchBytes, frameMax-around) {
 				break
 			}
@@ -96,14 +93,10 @@ func (j job) deliver(due []service.Delivery) error {
 }
 
 func wireDelivery(d *service.Delivery) wire.Delivery {
-	sent := wire.Delivery{
+	return wire.Delivery{
 		Stream: d.Stream, Token: d.Token, Attempt: d.Attempt, Replay: d.Replay, Record: d.Bytes,
 		StoredType: d.StoredType, TypesBetween: d.TypesBetween, LastAttempt: d.LastAttempt,
 	}
-	if d.Fault != nil {
-		sent.Fault = &wire.DeliveryFault{Kind: d.Fault.Kind, Message: d.Fault.Message}
-	}
-	return sent
 }
 
 // settle answers Settle. If the consumer is gone, its deliveries were returned,

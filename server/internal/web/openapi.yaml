@@ -2037,7 +2037,7 @@ components:
       type: object
       required: [kind]
       properties:
-        kind: {type: string, description: "`value_remains`, `value_in_actor`, `address_in_actor`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events`, `new_streams` or `unchecked`. Later releases may add kinds"}
+        kind: {type: string, description: "`value_remains`, `value_in_actor`, `address_in_actor`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events`, `new_streams`, `delivered` or `unchecked`. Later releases may add kinds"}
         type: {type: string, description: As stored}
         path: {type: string, description: "For example `/note`, `metadata /imported/name` or `tag mail`. A `*` stands for an array item, or for a key that may itself be data"}
         detail: {type: string, description: "The step, the version, the similar subject, what to do about an actor, or why the check is incomplete"}

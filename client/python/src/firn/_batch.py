@@ -106,7 +106,8 @@ class Batch:
             if held.event.fault is None:
                 return held
             log.warning("%s", fault_of(held.event))
-            if not claims.strict:
+            is_upcast = "fault" not in held.delivery["event"]  # a node of 0.6 does not park the others
+            if is_upcast and not claims.strict:
                 return held
             self.finish(held, park(held.event.fault))
 

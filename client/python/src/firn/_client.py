@@ -126,7 +126,7 @@ class Firn(BaseClient[Callable[[], str], "httpx.Client"]):
 
         An event is done when the handler returns, parked if it raises Park, and retried after any
         other exception; RetryAfter says when, and NotNow also spends no attempt. Running handlers finish
-        before this returns. An event with a `fault` is logged; with `strict` it is parked instead of handled.
+        before this returns. An event that Python cannot parse is logged; `strict` also parks it.
 
         Each of `concurrency` handlers takes up to `batch` events at once, if it is fast enough.
         `events` is as in `read`. What the handler appends has the event as its cause, and its trace.

@@ -105,9 +105,9 @@ final class EventMapper {
 
   /** Returns the entry for an event that was read with these criteria. */
   MessageStream.Entry<EventMessage> toEntry(
-      Event<Payload> event, UUID history, EventCriteria criteria) {
+      Event<Payload> event, UUID history, @Nullable String began, EventCriteria criteria) {
     checkUpcast(event, criteria);
-    var token = new FirnTrackingToken(event.position().value(), history);
+    var token = new FirnTrackingToken(event.position().value(), history, began);
     return new SimpleEntry<>(toMessage(event), Context.with(TrackingToken.RESOURCE_KEY, token));
   }
 

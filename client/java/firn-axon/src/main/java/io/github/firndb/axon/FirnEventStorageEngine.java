@@ -10,6 +10,7 @@ import io.github.firndb.read.Head;
 import io.github.firndb.read.Read;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -116,7 +117,7 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
    * retention policies up to and including this time. That covers what such a policy expires later.
    *
    * <p>Entities then lack the events that were removed from other entities' streams. An entity
-   * whose own stream has lost events is still refused.
+   * whose own stream has lost events is still refused. Processors skip what was hidden by then.
    */
   public FirnEventStorageEngine withRemovalsAcceptedUntil(Instant time) {
     requireNonNull(time, "time");
@@ -193,10 +194,12 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
     try {
       EventCriteria criteria = condition.criteria();
       Head head = Blocking.call(firn::head);
-      var start = new Checkpoint(startOf(condition.position(), head), head.history());
+      FirnTrackingToken token = startOf(condition.position(), head);
+      String began = Blocking.call(() -> Optional.ofNullable(beganOf(token, head))).orElse(null);
+      var start = new Checkpoint(new Position(token.after()), head.history(), began);
       return LiveStream.start(
           firn.follow(layout.select(Queries.of(criteria))).checkpoint(start).open(),
-          event -> mapper.toEntry(event, head.history(), criteria),
+          event -> mapper.toEntry(event, head.history(), began, criteria),
           () -> layout.checkReadable(firn));
     } catch (RuntimeException e) {
       return MessageStream.failed(e);
@@ -236,11 +239,12 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
   public CompletableFuture<TrackingToken> tokenAt(Instant at) {
     return Blocking.future(
         () -> {
-          TrackingToken token =
+          FirnTrackingToken token =
               TimestampSearch.find(
                   firn, layout.category(), at, TimestampSearch.POSITIONS_PER_QUERY);
           layout.checkReadable(firn);
-          return token;
+          String began = Beginning.at(firn, firn.head().position(), Instant.now());
+          return new FirnTrackingToken(token.after(), token.history(), began);
         });
   }
 
@@ -258,12 +262,25 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
     return reads == null ? List.of() : List.of(reads);
   }
 
-  private static Position startOf(@Nullable TrackingToken token, Head head) {
+  /** Returns the later of the processor's beginning and the end of the accepted removals. */
+  private @Nullable String beganOf(FirnTrackingToken token, Head head) {
+    Instant now = Instant.now();
+    Instant until = accepted.until();
+    if (token.after() == 0 || (until != null && until.isAfter(now))) {
+      return Beginning.at(firn, head.position(), now);
+    }
+    Position end = removalLog.start();
+    return until != null && end.value() > Beginning.positionOf(token.began())
+        ? Beginning.at(firn, end, until)
+        : token.began();
+  }
+
+  private static FirnTrackingToken startOf(@Nullable TrackingToken token, Head head) {
     if (TrackingToken.LATEST.equals(token)) {
-      return head.position();
+      return new FirnTrackingToken(head.position().value(), head.history());
     }
     checkHistory(token, head.history());
-    return new Position(FirnTrackingToken.of(token).after());
+    return FirnTrackingToken.of(token);
   }
 
   private static void checkHistory(@Nullable TrackingToken token, UUID history) {

@@ -1,6 +1,8 @@
 package io.github.firndb.axon;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.github.firndb.error.OtherHistoryException;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
@@ -16,12 +18,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param after the position of the last event that was read, or 0 at the start
  * @param history the store's history id, or null at the start, which all histories share
+ * @param began as in a checkpoint, while a new or reset processor catches up; equality ignores it
  */
-public record FirnTrackingToken(long after, @Nullable UUID history) implements TrackingToken {
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record FirnTrackingToken(long after, @Nullable UUID history, @Nullable String began)
+    implements TrackingToken {
   static final FirnTrackingToken START = new FirnTrackingToken(0, null);
 
   /** Checks that every position but 0 has a history id. */
   public FirnTrackingToken {
+    if (after == 0 || after >= Beginning.positionOf(began)) {
+      began = null;
+    }
     if (after == 0) {
       history = null;
     } else if (after < 0 || history == null) {
@@ -32,6 +40,11 @@ public record FirnTrackingToken(long after, @Nullable UUID history) implements T
               + history
               + "; pass a positive position with a history id, or 0");
     }
+  }
+
+  /** Creates a token after which a processor must get every event. */
+  public FirnTrackingToken(long after, @Nullable UUID history) {
+    this(after, history, null);
   }
 
   /** Returns the token after which a stream must start to serve {@code token}. */
@@ -79,6 +92,18 @@ public record FirnTrackingToken(long after, @Nullable UUID history) implements T
       that.checkHistory(history);
     }
     return after >= that.after;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof FirnTrackingToken that
+        && after == that.after
+        && Objects.equals(history, that.history);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(after, history);
   }
 
   void checkHistory(UUID expected) {

@@ -177,8 +177,8 @@ final class RemovalLog {
     return losses;
   }
 
-  /** Skips the changes that are accepted. */
-  private Position start() {
+  /** Returns the position up to which changes are accepted. */
+  Position start() {
     Instant until = accepted.until();
     if (until == null) {
       return new Position(0);
@@ -200,11 +200,16 @@ final class RemovalLog {
     var deadline =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+    // From a checkpoint it would stop at scavenged events whose types are unknown.
+    var next = new Position(after.position().value() + 1);
     try (Subscription<Payload> updates =
-        firn.follow(layout.select(NO_EVENTS)).erasures().checkpoint(after).open()) {
+        firn.follow(layout.select(NO_EVENTS)).erasures().from(next).open()) {
       var _ = deadline.thenRun(updates::close);
       for (Update<Payload> update : updates) {
-        if (update instanceof Update.Progress) {
+        if (update instanceof Update.Progress<Payload> progress) {
+          if (!progress.checkpoint().history().equals(after.history())) {
+            throw unchecked("the store was restored");
+          }
           page.add(update);
           return page;
         }

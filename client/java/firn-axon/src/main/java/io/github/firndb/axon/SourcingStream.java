@@ -105,7 +105,7 @@ final class SourcingStream implements MessageStream<EventMessage> {
     if (reading.hasNext()) {
       Event<Payload> event = reading.next();
       removals.accept(event);
-      return mapper.toEntry(event, reading.history(), criteria);
+      return mapper.toEntry(event, reading.history(), /* began= */ null, criteria);
     }
     removals.finish(reading.history());
     var marker = new HistoryMarker(reading.after(), reading.history());

@@ -62,7 +62,7 @@ class EventMapperTest {
     append(engine, newEvent("a", account(1)));
     Event<Payload> stored = firn.read(prefix + "account-1").toList().get(0);
     var mapper = new EventMapper(CONVERTER);
-    Runnable map = () -> mapper.toEntry(stored, stored.id(), EventCriteria.havingAnyTag());
+    Runnable map = () -> mapper.toEntry(stored, stored.id(), null, EventCriteria.havingAnyTag());
     map.run(); // loads the classes
 
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

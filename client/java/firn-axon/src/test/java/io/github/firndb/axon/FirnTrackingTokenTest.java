@@ -72,6 +72,10 @@ class FirnTrackingTokenTest {
   void theStoredFormNeverChanges() {
     assertThat(CONVERTER.convert(low, String.class))
         .isEqualTo("{\"after\":3,\"history\":\"" + history + "\"}");
+    String of06 = "{\"after\":3,\"history\":\"" + history + "\"}";
+    assertThat(CONVERTER.convert(of06, FirnTrackingToken.class)).isEqualTo(low);
+    String start = "{\"after\":0,\"history\":null}";
+    assertThat(CONVERTER.convert(start, FirnTrackingToken.class).after()).isZero();
   }
 
   @Test

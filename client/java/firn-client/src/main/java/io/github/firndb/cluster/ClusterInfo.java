@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the cluster's id, which a restore keeps
  * @param history the id of the store's history, which a restore changes
+ * @param version the cluster version, which says what all members support
  * @param node the id of the node that answered
  * @param leader the leader's id, or null if that node knows of none
  * @param nodes all members
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterInfo(
     UUID id,
     UUID history,
+    int version,
     String node,
     @Nullable String leader,
     List<Node> nodes,
@@ -48,6 +50,7 @@ public record ClusterInfo(
     return new ClusterInfo(
         json.get("id").asUuid(),
         json.get("history").asUuid(),
+        json.get("version").asInt(),
         json.get("node").asString(),
         json.find("leader").map(Json::asString).filter(id -> !id.isEmpty()).orElse(null),
         json.get("nodes").asList().stream().map(ClusterInfo::parseNode).toList(),

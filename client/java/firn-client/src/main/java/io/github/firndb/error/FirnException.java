@@ -75,6 +75,7 @@ public class FirnException extends RuntimeException {
       case "program" -> new ProgramException(message, problem);
       case "deleted-since" -> new DeletedSinceException(message, problem);
       case "incomplete" -> new IncompleteException(message, problem);
+      case "missed" -> new MissedException(message, problem);
       default -> new FirnException(message, problem);
     };
   }

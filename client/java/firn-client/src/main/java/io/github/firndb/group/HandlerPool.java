@@ -31,7 +31,6 @@ final class HandlerPool<E> {
   private final String group;
   private final EventClasses<E> classes;
   private final Handler<E> handler;
-  private final boolean strict;
   private final ExecutorService threads;
   private final AtomicInteger threadCount = new AtomicInteger();
   private final Map<EventKey, CompletableFuture<Outcome>> running = new ConcurrentHashMap<>();
@@ -44,7 +43,6 @@ final class HandlerPool<E> {
     this.group = group;
     this.classes = classes;
     this.handler = requireNonNull(handler, "handler");
-    this.strict = options.strict;
     ThreadFactory factory = options.threadFactory == null ? this::newThread : options.threadFactory;
     // The pool would take null for "not now", and leave the event waiting for ever.
     threads =
@@ -129,11 +127,8 @@ final class HandlerPool<E> {
 
   private Outcome run(Delivery<Payload> delivery) {
     Event<Payload> event = delivery.event();
-    if (event.fault() != null) {
-      LOG.log(Level.WARNING, Events.faultOf(event).getMessage());
-      if (strict) {
-        return Outcome.park(event.fault());
-      }
+    if (event.fault() != null) { // A node of 0.6 leaves this to its clients.
+      return Outcome.park(event.fault());
     }
     Correlation correlation = Correlation.causedBy(event);
     try (correlation;

@@ -12,19 +12,13 @@ public final class WorkOptions {
 
   final int concurrency;
   final int batch;
-  final boolean strict;
   final Duration closeTimeout;
   final @Nullable ThreadFactory threadFactory;
 
   private WorkOptions(
-      int concurrency,
-      int batch,
-      boolean strict,
-      Duration closeTimeout,
-      @Nullable ThreadFactory threadFactory) {
+      int concurrency, int batch, Duration closeTimeout, @Nullable ThreadFactory threadFactory) {
     this.concurrency = concurrency;
     this.batch = batch;
-    this.strict = strict;
     this.closeTimeout = closeTimeout;
     this.threadFactory = threadFactory;
   }
@@ -34,7 +28,7 @@ public final class WorkOptions {
    * seconds.
    */
   public static WorkOptions defaults() {
-    return new WorkOptions(1, 256, false, Duration.ofSeconds(30), null);
+    return new WorkOptions(1, 256, Duration.ofSeconds(30), null);
   }
 
   /** Sets how many handlers run at once. An ordered group still keeps each stream in order. */
@@ -42,7 +36,7 @@ public final class WorkOptions {
     if (concurrency < 1) {
       throw new IllegalArgumentException("the concurrency is " + concurrency + "; pass at least 1");
     }
-    return new WorkOptions(concurrency, batch, strict, closeTimeout, threadFactory);
+    return new WorkOptions(concurrency, batch, closeTimeout, threadFactory);
   }
 
   /**
@@ -53,17 +47,12 @@ public final class WorkOptions {
     if (batch < 1 || batch > BATCH_MAX) {
       throw new IllegalArgumentException("the batch is " + batch + "; pass 1 to " + BATCH_MAX);
     }
-    return new WorkOptions(concurrency, batch, strict, closeTimeout, threadFactory);
-  }
-
-  /** Parks an event that an upcaster has failed on, without calling the handler. */
-  public WorkOptions strict() {
-    return new WorkOptions(concurrency, batch, true, closeTimeout, threadFactory);
+    return new WorkOptions(concurrency, batch, closeTimeout, threadFactory);
   }
 
   /** Sets how long closing the worker, or its client, waits for running handlers. */
   public WorkOptions closeTimeout(Duration timeout) {
-    return new WorkOptions(concurrency, batch, strict, requireNotNegative(timeout), threadFactory);
+    return new WorkOptions(concurrency, batch, requireNotNegative(timeout), threadFactory);
   }
 
   /**
@@ -71,8 +60,7 @@ public final class WorkOptions {
    * own platform threads, so that busy handlers cannot hold that up.
    */
   public WorkOptions threadFactory(ThreadFactory factory) {
-    return new WorkOptions(
-        concurrency, batch, strict, closeTimeout, requireNonNull(factory, "factory"));
+    return new WorkOptions(concurrency, batch, closeTimeout, requireNonNull(factory, "factory"));
   }
 
   static Duration requireNotNegative(Duration timeout) {

@@ -28,7 +28,6 @@ public final class Follow<E> {
   private final EventClasses<E> classes;
   private final Map<String, Object> params;
   private final @Nullable Saved checkpoint;
-  private final boolean strict;
 
   private record Saved(Checkpoint checkpoint, @Nullable Instant time) {}
 
@@ -36,13 +35,11 @@ public final class Follow<E> {
       Session session,
       EventClasses<E> classes,
       Map<String, Object> params,
-      @Nullable Saved checkpoint,
-      boolean strict) {
+      @Nullable Saved checkpoint) {
     this.session = session;
     this.classes = classes;
     this.params = params;
     this.checkpoint = checkpoint;
-    this.strict = strict;
   }
 
   /** Called by {@code Firn.follow}. */
@@ -51,14 +48,12 @@ public final class Follow<E> {
         session,
         EventClasses.of(Payload.class, session.codec()),
         Params.selection(selection),
-        null,
-        false);
+        null);
   }
 
-  /** Decodes the data as {@link Read#as} does. This implies {@link #strict()}. */
+  /** Decodes the data as {@link Read#as} does. */
   public <F> Follow<F> as(Class<F> events) {
-    return new Follow<>(
-        session, EventClasses.of(events, session.codec()), params, checkpoint, strict);
+    return new Follow<>(session, EventClasses.of(events, session.codec()), params, checkpoint);
   }
 
   /** Starts at this point, inclusive, unless there is a checkpoint. */
@@ -82,7 +77,7 @@ public final class Follow<E> {
    */
   public Follow<E> checkpoint(Checkpoint checkpoint, @Nullable Instant time) {
     Saved saved = new Saved(requireNonNull(checkpoint, "checkpoint"), time);
-    return new Follow<>(session, classes, params, saved, strict);
+    return new Follow<>(session, classes, params, saved);
   }
 
   /** Also delivers an {@link Update.Erased} for each stream that an erasure changes. */
@@ -90,9 +85,12 @@ public final class Follow<E> {
     return with("erasures", true);
   }
 
-  /** Throws at an event that could not be upcast, instead of logging and delivering it. */
-  public Follow<E> strict() {
-    return new Follow<>(session, classes, params, checkpoint, true);
+  /**
+   * Continues past events that were truncated or scavenged before they were read, instead of
+   * throwing a {@link io.github.firndb.error.MissedException}.
+   */
+  public Follow<E> acceptMissed() {
+    return with("accept-missed", true);
   }
 
   /**
@@ -114,10 +112,10 @@ public final class Follow<E> {
     } else if (params.get("from") instanceof String from && !FIXED_POINT.matcher(from).matches()) {
       firstPage = operation.call(call);
     }
-    return new Subscription<>(operation.cancellable(), classes, strict, call, time, firstPage);
+    return new Subscription<>(operation.cancellable(), classes, call, time, firstPage);
   }
 
   private Follow<E> with(String name, Object value) {
-    return new Follow<>(session, classes, Params.with(params, name, value), checkpoint, strict);
+    return new Follow<>(session, classes, Params.with(params, name, value), checkpoint);
   }
 }

@@ -31,14 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the class of the events' data
  */
 public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger("io.github.firndb");
-
   /** The length of a poll, which also bounds how long a hanging node goes unnoticed. */
   private static final Duration WAIT = Duration.ofSeconds(5);
 
   private final Session session;
   private final EventClasses<E> classes;
-  private final boolean strict;
   private final Call firstCall;
 
   // Only the iterating thread uses these. An update is removed once it has been decoded.
@@ -50,13 +47,11 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
   Subscription(
       Session session,
       EventClasses<E> classes,
-      boolean strict,
       Call firstCall,
       @Nullable Instant checkpointTime,
       @Nullable Json firstPage) {
     this.session = session;
     this.classes = classes;
-    this.strict = strict;
     this.firstCall = firstCall;
     this.fetchedTime = checkpointTime;
     this.deliveredTime = checkpointTime;
@@ -104,7 +99,8 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
 
   static Call after(Checkpoint checkpoint, Call call) {
     return call.param("from", "@" + (checkpoint.position().value() + 1))
-        .param("history", checkpoint.history());
+        .param("history", checkpoint.history())
+        .param("began", checkpoint.began());
   }
 
   private boolean awaitUpdate() {
@@ -137,7 +133,9 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
   private void enqueue(Json page) {
     long next = Long.parseLong(page.get("next").asString().replace("@", ""));
     Instant time = page.find("checkpoint_time").map(Json::asInstant).orElse(null);
-    var checkpoint = new Checkpoint(new Position(next - 1, time), page.get("history").asUuid());
+    String began = page.find("began").map(Json::asString).orElse(null);
+    var checkpoint =
+        new Checkpoint(new Position(next - 1, time), page.get("history").asUuid(), began);
     Update.Progress<E> progress =
         new Update.Progress<>(checkpoint, page.get("caught_up").asBoolean());
     List<Json> events = page.get("events").asList();
@@ -159,11 +157,8 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
 
   private Update<E> received(Json json) {
     Event<E> event = classes.decode(Events.parse(json));
-    if (event.fault() != null) {
-      if (strict) {
-        throw Events.faultOf(event);
-      }
-      LOG.log(System.Logger.Level.WARNING, Events.faultOf(event).getMessage());
+    if (event.fault() != null) { // A node of 0.6 leaves this to its clients.
+      throw Events.faultOf(event);
     }
     return new Update.Received<>(event);
   }

@@ -113,7 +113,7 @@ class WorkerTest {
   }
 
   @Test
-  void strictWorkerParksFaults() {
+  void eventThatCannotBeUpcastIsParked() {
     declareWithEvent(group);
     firn.client()
         .definitions()
@@ -122,7 +122,7 @@ class WorkerTest {
             "{upcaster: %s, category: %s, steps: [{type: Paid, from: 1, to: 2, jq: error}]}"
                 .formatted(name, name),
             "events:category/" + name);
-    groups.work(name, TWO.strict(), delivery -> {});
+    groups.work(name, TWO, delivery -> {});
     assertThat(groups.waitFor(name)).isOne();
   }
 

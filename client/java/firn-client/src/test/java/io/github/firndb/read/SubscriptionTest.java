@@ -8,9 +8,11 @@ import static org.awaitility.Awaitility.await;
 import io.github.firndb.Firn;
 import io.github.firndb.Payload;
 import io.github.firndb.Point;
+import io.github.firndb.Revision;
 import io.github.firndb.Selection;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.error.DecodeException;
+import io.github.firndb.error.MissedException;
 import io.github.firndb.error.OtherHistoryException;
 import io.github.firndb.error.ProgramException;
 import io.github.firndb.json.Json;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +99,7 @@ class SubscriptionTest {
   }
 
   @Test
-  void onlyStrictSubscriptionsStopAtFaults() {
+  void stopsAtFaults() {
     firn.append(NewEvent.of("purse-1", "Paid", Json.parse("{\"amount\":\"12 EUR\"}")));
     firn.definitions()
         .declareUpcaster(
@@ -108,11 +111,56 @@ class SubscriptionTest {
             """,
             "events:category/purse");
     Follow<Payload> purse = firn.follow(Selection.category("purse"));
-    try (Subscription<Payload> lenient = purse.open();
-        Subscription<Payload> strict = purse.strict().open()) {
-      assertThat(lenient.iterator().next()).isInstanceOf(Update.Received.class);
-      assertThatThrownBy(() -> catchUp(strict)).isInstanceOf(ProgramException.class);
+    try (Subscription<Payload> subscription = purse.open()) {
+      assertThatThrownBy(() -> catchUp(subscription)).isInstanceOf(ProgramException.class);
     }
+  }
+
+  @Test
+  void stopsAtTruncatedEventsUnlessItAcceptsThat() {
+    append(1);
+    Checkpoint saved = new Checkpoint(firn.head().position(), firn.head().history());
+    append(2);
+    append(3);
+    firn.streams().truncate(stream, new Revision(2));
+
+    try (Subscription<Counted> stops = follow.checkpoint(saved).open();
+        Subscription<Counted> accepts = follow.checkpoint(saved).acceptMissed().open()) {
+      assertThatThrownBy(() -> catchUp(stops)).isInstanceOf(MissedException.class);
+      assertThat(accepts.iterator().next()).isInstanceOf(Update.Received.class);
+    }
+  }
+
+  @Test
+  void resumesTheFirstCatchUpWithoutWhatWasHiddenAtItsStart() {
+    var event = NewEvent.of("early-1", "Counted", Json.parse("{}"));
+    firn.append(IntStream.range(0, 1500).mapToObj(_ -> event).toList());
+    firn.append(NewEvent.of("early-2", "Kept", Json.parse("{}")));
+    firn.append(NewEvent.of("early-3", "Deleted", Json.parse("{}")));
+    firn.streams().delete("early-3");
+    Follow<Payload> early = firn.follow(Selection.category("early"));
+    String token = "";
+    try (Subscription<Payload> subscription = early.open()) {
+      for (Update<Payload> update : subscription) {
+        if (update instanceof Update.Progress<Payload> progress) {
+          token = progress.checkpoint().token();
+          break;
+        }
+      }
+    }
+
+    List<String> types = new ArrayList<>();
+    try (Subscription<Payload> subscription = early.checkpoint(Checkpoint.parse(token)).open()) {
+      for (Update<Payload> update : subscription) {
+        if (update instanceof Update.Received<Payload> received) {
+          types.add(received.event().type());
+        } else if (update instanceof Update.Progress<Payload> progress && progress.caughtUp()) {
+          assertThat(progress.checkpoint().began()).isNull();
+          break;
+        }
+      }
+    }
+    assertThat(types).containsExactly("Kept");
   }
 
   @Test

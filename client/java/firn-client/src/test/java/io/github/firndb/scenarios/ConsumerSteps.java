@@ -43,6 +43,7 @@ final class ConsumerSteps {
     follow =
         in.has("checkpoint") ? follow.checkpoint(Checkpoint.parse(in.text("checkpoint"))) : follow;
     follow = in.flag("erasures") ? follow.erasures() : follow;
+    follow = in.flag("accept_missed") ? follow.acceptMissed() : follow;
     int count = in.number("count", 0);
     List<Object> seen = new ArrayList<>();
     List<Position> positions = new ArrayList<>();

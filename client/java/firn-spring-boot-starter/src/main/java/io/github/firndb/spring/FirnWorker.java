@@ -37,7 +37,4 @@ public @interface FirnWorker {
 
   /** The most events that one handler takes at once: a number from 1 to 4096, or a placeholder. */
   String batch() default "256";
-
-  /** Whether to park an event that could not be upcast, without any attempt to handle it. */
-  boolean strict() default false;
 }

@@ -134,7 +134,7 @@ record WorkerMethod(
         invocable(method, bean),
         group,
         eventClass(method, type),
-        annotation.strict() ? options.strict() : options,
+        options,
         HAS_TRANSACTIONS ? Rollbacks.of(beans, bean, method, type) : Attempt::run);
   }
 
