@@ -175,7 +175,7 @@ func TestConsumePosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := o.run("", "consume", "g", "--post", hook.URL, "--until-caught-up", "--secret-file", secrets)
-	if r.status != exitDone || !strings.Contains(r.err, "c revision 0 (position 4), attempt 1: HTTP 503 Service Unavailable: no such customer") {
+	if r.status != exitOther || !strings.Contains(r.err, "c revision 0 (position 4), attempt 1: HTTP 503 Service Unavailable: no such customer") {
 		t.Errorf("exit %d\n%s", r.status, r.err)
 	}
 	o.want(0, `"reason":"HTTP 422 Unprocessable Entity: no such customer"`, "group", "parked", "g")

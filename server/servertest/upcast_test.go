@@ -309,6 +309,39 @@ func TestUpcastDeliveries(t *testing.T) {
 	}
 }
 
+func TestACancelledUpcastParksNothing(t *testing.T) {
+	t.Parallel()
+	db := succeeds(server.Embed(t.TempDir(), server.EmbedOptions{CacheBytes: 32 << 20}))(t)
+	defer db.Close()
+	source := "{upcaster: s, category: s, steps: [{type: T, from: 1, to: 2, jq: '[range(3)] | add'}]}"
+	succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "s", []byte(source), firn.None))(t)
+	succeeds(db.CreateGroup(t.Context(), firn.Group{Name: "g", Category: "s"}))(t)
+	appendAll(t, db, "s-1", firn.Draft{Type: "T", Data: []byte(`1`)})
+	peek := func(ctx context.Context) (firn.Delivery, error) {
+		consumer := succeeds(db.Consume(t.Context(), "g", 1))(t)
+		defer consumer.Close()
+		for d, err := range consumer.Deliveries(ctx) {
+			if err == nil {
+				err = consumer.Settle(ctx, firn.Settlement{Token: d.Token, Outcome: firn.GiveBack})
+			}
+			return d, err
+		}
+		return firn.Delivery{}, errors.New("the consumer has ended")
+	}
+	succeeds(peek(t.Context()))(t) // the event is ready, so the next consumer gets it without waiting
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := peek(cancelled); !errors.Is(err, context.Canceled) {
+		t.Fatalf("the upcast was not cancelled: %v", err)
+	}
+	if info := succeeds(db.GroupInfo(t.Context(), "g"))(t); info.Parked > 0 {
+		t.Fatal("the event is parked")
+	}
+	if d := succeeds(peek(t.Context()))(t); d.Attempt != 1 {
+		t.Errorf("it comes as attempt %d", d.Attempt)
+	}
+}
+
 // TestRenamedTwice: whoever follows the name that events had between two renames
 // still gets them.
 func TestRenamedTwice(t *testing.T) {

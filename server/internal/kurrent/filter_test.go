@@ -108,5 +108,6 @@ func TestOnlySelectedFaultsAreParked(t *testing.T) {
 	must(s.native().Define(s.ctx, firn.UpcasterDefinition, s.name, []byte(source), firn.None))
 	s.write(s.name+"-1", s.name+"Other", s.name+"Old", s.name+"AlsoWanted")
 	s.equal(p.join(1).next(), s.name+"AlsoWanted0")
-	s.equal(p.info().ParkedMessageCount, 1)
+	o := &persistentpb.GetInfoReq_Options{All: yes, GroupName: s.name}
+	s.equal(must(p.service.GetInfo(s.ctx, &persistentpb.GetInfoReq{Options: o})).SubscriptionInfo.ParkedMessageCount, 1)
 }
