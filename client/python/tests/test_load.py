@@ -84,6 +84,22 @@ def test_json_too_deep_for_the_stack_fails_only_its_event(db: Firn) -> None:
         threading.stack_size(usual)
 
 
+@pytest.mark.parametrize(("strict", "want"), [(False, [0, 1]), (True, [1])])
+def test_a_strict_worker_parks_json_beyond_python(db: Firn, strict: bool, want: list[int]) -> None:
+    name, stop, handled = f"vast{strict}", threading.Event(), []
+    db.append(NewEvent(f"{name}-1", "A", b"9" * 5000, content_type="application/json"))
+    db.append(NewEvent(f"{name}-1", "Last", {}))
+    db.declare_group(name, category=name, on_park="continue")
+
+    def handler(delivery: firn.Delivery) -> None:
+        handled.append(int(delivery.event.revision))
+        if delivery.event.type == "Last":
+            stop.set()
+
+    db.work(name, handler, stop=stop, strict=strict)
+    assert handled == want
+
+
 @pytest.mark.parametrize("text", [b"9" * 5000, b"1e" + b"9" * 20], ids=["long", "huge"])
 def test_json_beyond_python_fails_only_its_event(db: Firn, text: bytes) -> None:
     stream, tricky = f"odd-{len(text)}", {"data": ['\\"],{:', {}]}

@@ -2,6 +2,7 @@ package io.github.firndb.axon;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.github.firndb.error.OtherHistoryException;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param after the position of the last event that was read, or 0 at the start
  * @param history the store's history id, or null at the start, which all histories share
- * @param began as in a checkpoint, while a new or reset processor catches up
+ * @param began as in a checkpoint, while a new or reset processor catches up; equality ignores it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FirnTrackingToken(long after, @Nullable UUID history, @Nullable String began)
@@ -91,6 +92,18 @@ public record FirnTrackingToken(long after, @Nullable UUID history, @Nullable St
       that.checkHistory(history);
     }
     return after >= that.after;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof FirnTrackingToken that
+        && after == that.after
+        && Objects.equals(history, that.history);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(after, history);
   }
 
   void checkHistory(UUID expected) {

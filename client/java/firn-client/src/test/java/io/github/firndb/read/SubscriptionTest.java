@@ -119,7 +119,7 @@ class SubscriptionTest {
   @Test
   void stopsAtTruncatedEventsUnlessItAcceptsThat() {
     append(1);
-    Checkpoint saved = new Checkpoint(firn.head().position(), firn.head().history());
+    final Checkpoint saved = new Checkpoint(firn.head().position(), firn.head().history());
     append(2);
     append(3);
     firn.streams().truncate(stream, new Revision(2));
