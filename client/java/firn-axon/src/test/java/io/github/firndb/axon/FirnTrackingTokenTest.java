@@ -75,7 +75,8 @@ class FirnTrackingTokenTest {
     String of06 = "{\"after\":3,\"history\":\"" + history + "\"}";
     assertThat(CONVERTER.convert(of06, FirnTrackingToken.class)).isEqualTo(low);
     String start = "{\"after\":0,\"history\":null}";
-    assertThat(CONVERTER.convert(start, FirnTrackingToken.class).after()).isZero();
+    assertThat(CONVERTER.convert(start, FirnTrackingToken.class))
+        .isEqualTo(FirnTrackingToken.START);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static io.github.firndb.axon.Fixtures.newPrefix;
 import static io.github.firndb.axon.Fixtures.source;
 import static io.github.firndb.axon.Fixtures.take;
 import static io.github.firndb.axon.Fixtures.texts;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -80,7 +81,8 @@ class HiddenEventsTest {
     try {
       await().atMost(Duration.ofMinutes(1)).until(stream::hasNextAvailable);
       TrackingToken next = stream.next().orElseThrow().getResource(TrackingToken.RESOURCE_KEY);
-      return CONVERTER.convert(CONVERTER.convert(next, String.class), FirnTrackingToken.class);
+      String stored = CONVERTER.convert(next, String.class);
+      return requireNonNull(CONVERTER.convert(stored, FirnTrackingToken.class));
     } finally {
       stream.close();
     }
