@@ -84,6 +84,22 @@ def test_json_too_deep_for_the_stack_fails_only_its_event(db: Firn) -> None:
         threading.stack_size(usual)
 
 
+@pytest.mark.parametrize(("strict", "want"), [(False, [0, 1]), (True, [1])])
+def test_a_strict_worker_parks_json_beyond_python(db: Firn, strict: bool, want: list[int]) -> None:
+    name, stop, handled = f"vast{strict}", threading.Event(), []
+    db.append(NewEvent(f"{name}-1", "A", b"9" * 5000, content_type="application/json"))
+    db.append(NewEvent(f"{name}-1", "Last", {}))
+    db.declare_group(name, category=name, on_park="continue")
+
+    def handler(delivery: firn.Delivery) -> None:
+        handled.append(int(delivery.event.revision))
+        if delivery.event.type == "Last":
+            stop.set()
+
+    db.work(name, handler, stop=stop, strict=strict)
+    assert handled == want
+
+
 @pytest.mark.parametrize("text", [b"9" * 5000, b"1e" + b"9" * 20], ids=["long", "huge"])
 def test_json_beyond_python_fails_only_its_event(db: Firn, text: bytes) -> None:
     stream, tricky = f"odd-{len(text)}", {"data": ['\\"],{:', {}]}
@@ -111,21 +127,15 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
     with pytest.raises(firn.ProgramError):
         next(item for item in db.follow("bad-1") if isinstance(item, firn.Event))
 
-    def work(group: str, strict: bool) -> tuple[list[str], int]:
-        stop, handled = threading.Event(), []
+    stop, handled = threading.Event(), []
 
-        def handler(delivery: firn.Delivery) -> None:
-            handled.append(delivery.event.stream)
-            if delivery.event.stream == "bad-2":
-                stop.set()
+    def handler(delivery: firn.Delivery) -> None:
+        handled.append(delivery.event.stream)
+        stop.set()
 
-        db.declare_group(group, category="bad")
-        db.work(group, handler, stop=stop, strict=strict)
-        return handled, db.wait_for_group(group)
-
-    assert work("lenient", False) == (["bad-1", "bad-2"], 0)
-    assert work("strict", True) == (["bad-2"], 1)
-    assert caplog.text.count("could not be upcast") == 2
+    db.declare_group("bad", category="bad")
+    db.work("bad", handler, stop=stop)
+    assert (handled, db.wait_for_group("bad")) == (["bad-2"], 1)
 
 
 @pytest.mark.parametrize("backwards", [False, True])
