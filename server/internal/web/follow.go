@@ -115,7 +115,8 @@ func (m *messages) step(s *service.Step, history firn.ID) error {
 func (m *messages) failed(err error) error {
 	passes := m.awaitsRepair || asError(err).Retry() == firn.RetrySafe
 	comeAgain := m.resumed && passes && !errors.Is(err, context.Canceled)
-	if m.a.began.IsZero() && !comeAgain {
+	followsEvents := m.hasID && (errors.Is(err, firn.ErrMissed) || errors.Is(err, firn.ErrProgram)) // they may still be in the buffer
+	if m.a.began.IsZero() && !comeAgain && !followsEvents {
 		return err
 	}
 	m.mu.Lock()

@@ -260,6 +260,9 @@ func TestIDsHaveTheBeginning(t *testing.T) {
 
 	d.send("POST /v1/stream/truncate", `{"stream":"a-3","before":1}`).wants(t, 200)
 	d.do("GET", "/all", "Accept: text/event-stream\nLast-Event-ID: "+id, "").wants(t, 410, `"kind":"missed"`, `"stream":"a-3"`)
+	f = follow(t, all+"?from=@1&history="+guardOf(d.node).History().String(), "")
+	f.wants("", "1")
+	f.wants("failure", "", `"kind":"missed"`)
 	follow(t, all+"?accept-missed", id).wants("life", "4")
 	d.do("GET", "/all?accept-missed", "", "").wants(t, 400, "only to subscriptions")
 }

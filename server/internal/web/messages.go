@@ -38,6 +38,7 @@ type messages struct {
 	buf     []byte
 	heart   *time.Timer
 	stopped bool
+	hasID   bool  // a message had one
 	err     error // of the first failed write
 }
 
@@ -72,6 +73,7 @@ func (m *messages) message(kind string, at firn.Position, data []byte) error {
 		m.buf = append(append(append(m.buf, "event: "...), kind...), '\n')
 	}
 	if at != 0 {
+		m.hasID = true
 		m.buf = append(appendMessageID(append(m.buf, "id: "...), at, m.history, m.began), '\n')
 	}
 	m.buf = append(append(append(m.buf, "data: "...), data...), '\n', '\n')
