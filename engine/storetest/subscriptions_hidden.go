@@ -40,6 +40,9 @@ func testHiddenFromSubscriptions(s *tester) {
 	if began.Kind != firn.Checkpoint || began.At != 0 || began.Began.Position != 7 {
 		s.t.Fatalf("a subscription that starts anew begins with %+v", began)
 	}
+	if empty.History.IsZero() { // an engine outside a cluster has none, so position 1 would start anew
+		empty.Began = firn.Beginning{Position: 6, Time: began.Began.Time}
+	}
 	s.change("kept-1", firn.Delete{})            // 8
 	s.change("kept-2", firn.Limits{MaxCount: 1}) // 9
 	s.change("old-1", firn.Truncate{Before: 1})  // 10
