@@ -8,7 +8,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/engine/subscription"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 	"github.com/firndb/firn/server/internal/service"
@@ -44,11 +43,11 @@ func (r *reader) subscribe(ctx context.Context) error {
 	if s.correlation != "" {
 		q.From = firn.PositionPoint(s.head + 1) // see sendCorrelated
 	}
-	shows := subscription.OnlyVisible
+	follow := s.door.guard.FollowVisible
 	if s.showsDeleted() {
-		shows = subscription.AlsoDeleted
+		follow = s.door.guard.FollowWithDeleted
 	}
-	following, err := s.door.guard.FollowShowing(ctx, q, shows)
+	following, err := follow(ctx, q)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/engine/subscription"
 )
 
 // These methods also show soft-deleted and expired events, until a scavenge. They are only
@@ -18,6 +19,11 @@ func (g Guard) RecordsWithDeleted(ctx context.Context, q firn.Query) iter.Seq2[r
 		return g.s.records(ctx, q, (*engine.Engine).RecordsWithDeleted)
 	}
 	return readVisible(ctx, g, q, read, principal.seesRecord)
+}
+
+// FollowWithDeleted is like Follow, for a query of all streams.
+func (g Guard) FollowWithDeleted(ctx context.Context, q firn.Query) (Subscription, error) {
+	return g.follow(ctx, q, subscription.AlsoDeleted)
 }
 
 // ConsumeWithDeleted is like Consume, and also joins the groups that

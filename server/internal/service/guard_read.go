@@ -118,11 +118,15 @@ func readVisible[T any](ctx context.Context, g Guard, q firn.Query, read func(co
 // Follow is [Service.Follow]. The subscription ends with an error when the
 // rights of the caller change.
 func (g Guard) Follow(ctx context.Context, q firn.Query) (Subscription, error) {
-	return g.FollowShowing(ctx, q, subscription.Owed)
+	return g.follow(ctx, q, subscription.Owed)
 }
 
-// FollowShowing is like Follow, with other rules for hidden events.
-func (g Guard) FollowShowing(ctx context.Context, q firn.Query, shows subscription.Shows) (Subscription, error) {
+// FollowVisible is like Follow, but leaves out every event that is hidden when it is read.
+func (g Guard) FollowVisible(ctx context.Context, q firn.Query) (Subscription, error) {
+	return g.follow(ctx, q, subscription.OnlyVisible)
+}
+
+func (g Guard) follow(ctx context.Context, q firn.Query, shows subscription.Shows) (Subscription, error) {
 	if err := q.CheckSubscribe(); err != nil {
 		return nil, err
 	}
