@@ -64,14 +64,14 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 		return nil, 0, err
 	}
 	if len(taken) > 0 {
-		go g.watchTaken(who, u)
+		go watchTaken(who, u)
 	}
 	return taken, c.Lease(), nil
 }
 
 // watchTaken takes the deliveries of a poll back as soon as their answers would be refused. The end of a
 // token that has a successor is no reason: the worker may have the new one, and a handler may be running.
-func (g Guard) watchTaken(who principal, u *Consumer) {
+func watchTaken(who principal, u *Consumer) {
 	who.caller = who.BeyondToken(who.caller)
 	mayAnswer := func(t *security.Table, now time.Time) error {
 		account, err := t.Resolve(who.caller, now)
@@ -80,7 +80,8 @@ func (g Guard) watchTaken(who principal, u *Consumer) {
 		}
 		return (&Consumer{engine: u.engine, name: u.name, user: account}).readDefinition()
 	}
-	defer g.s.Callers.unwatch(g.s.Callers.watchWhile(who, mayAnswer, func() { u.Close() }))
+	callers := u.service.Callers
+	defer callers.unwatch(callers.watchWhile(who, mayAnswer, func() { u.Close() }))
 	u.Wait()
 }
 
