@@ -22,9 +22,10 @@ import (
 	"github.com/firndb/firn/server"
 )
 
-// TestHoldsUnderFaults lets a group lag and fail while its events are deleted, truncated, expire, are
-// erased and scavenged, for FIRN_SIM_FOR. Its history must pass the check of a group whose events all
-// stay. Full disks and wrong clocks are left out, because they may end a hold.
+// TestHoldsUnderFaults lets a group and a projection lag while their events are deleted, truncated,
+// expire, are erased and scavenged, for FIRN_SIM_FOR. The group's history must pass the check of a group
+// whose events all stay. The projection applies each event once, or stops at just that event.
+// Full disks and wrong clocks are left out, because they may end a hold.
 func TestHoldsUnderFaults(t *testing.T) {
 	faults := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == NoSpace || k == FullDisk || k == Clock })
 	withDeadlines(t, Options{For: testenv.Duration(t, "FIRN_SIM_FOR", 20*time.Second), Faults: append(faults, Transfer, Crash)}, func(d deadlines) {
@@ -40,6 +41,7 @@ func TestHoldsUnderFaults(t *testing.T) {
 		users.Go(func() { h.write(end) })
 		users.Go(func() { h.scavenge(end) })
 		worker.Go(func() { h.work(working, end) })
+		worker.Go(func() { h.project(working) })
 		d.hurt(end)
 		d.mend()
 		users.Wait()
@@ -49,11 +51,12 @@ func TestHoldsUnderFaults(t *testing.T) {
 		worker.Wait()
 
 		d.must(h.history.Check(h.log, nil))
+		h.checkProjection()
 		done, err := db.Scavenge(d.over, firn.NewID(), nil)
 		if done.Holds != nil || err != nil || h.held.Load() == 0 {
 			d.t.Errorf("scavenges have left %d events, and the last one %+v, %v", h.held.Load(), done.Holds, err)
 		}
-		d.t.Logf("%d events, %d held, faults: %v", len(h.log), h.held.Load(), d.report.Struck)
+		d.t.Logf("%d events, %d held, %d missed by the projection, faults: %v", len(h.log), h.held.Load(), len(h.missed), d.report.Struck)
 	})
 }
 
@@ -62,9 +65,14 @@ type holding struct {
 	db      *client.Client
 	history *check.Group
 	held    atomic.Uint64
+	log     []firn.Event // without their data, which erasures change
+
+	// Of the projection.
+	checkpoint atomic.Uint64
+	reached    []firn.Position // applied or missed
+	missed     []firn.Position
 
 	mu     sync.Mutex
-	log    []firn.Event // without their data, which erasures change
 	erased map[firn.Position]bool
 }
 
@@ -145,9 +153,7 @@ func (h *holding) work(ctx context.Context, end time.Time) {
 		if random.IntN(20) == 0 {
 			_, _ = groups.Replay(ctx, "outbox", firn.ParkedSelection{All: true}) // drain repeats it
 		}
-		h.mu.Lock()
-		erased := slices.Collect(maps.Keys(h.erased))
-		h.mu.Unlock()
+		checkErased := h.erasedSoFar()
 		c, err := h.db.Consume(ctx, "outbox", 1)
 		if err != nil {
 			time.Sleep(50 * time.Millisecond)
@@ -157,9 +163,7 @@ func (h *holding) work(ctx context.Context, end time.Time) {
 			if err != nil {
 				break
 			}
-			if slices.Contains(erased, d.Event.Position) && strings.Contains(string(d.Event.Data), "secret") {
-				h.t.Errorf("position %d was delivered after its erasure, as %s", d.Event.Position, d.Event.Data)
-			}
+			checkErased(&d.Event)
 			d.Event = firn.Event{Stream: d.Event.Stream, ID: d.Event.ID, Type: d.Event.Type, Position: d.Event.Position, Revision: d.Event.Revision}
 			h.history.Delivered(d)
 			answers := []firn.Settlement{{Token: d.Token, Outcome: outcome}}
@@ -170,14 +174,65 @@ func (h *holding) work(ctx context.Context, end time.Time) {
 	}
 }
 
-// drain waits until the group has passed the last event, and nothing is parked.
+// erasedSoFar returns a check that an event has none of the values that are erased by now.
+func (h *holding) erasedSoFar() func(*firn.Event) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	erased := maps.Clone(h.erased)
+	return func(e *firn.Event) {
+		if erased[e.Position] && strings.Contains(string(e.Data), "secret") {
+			h.t.Errorf("position %d was delivered after its erasure, as %s", e.Position, e.Data)
+		}
+	}
+}
+
+// project runs for a moment and pauses, again and again. It is taken past each event at which it stops.
+func (h *holding) project(ctx context.Context) {
+	random := rand.New(rand.NewPCG(h.seed, 3))
+	h.checkpoint.Store(1)
+	for ctx.Err() == nil {
+		run, stop := context.WithTimeout(ctx, time.Duration(random.IntN(1000))*time.Millisecond)
+		checkErased, pause := h.erasedSoFar(), time.Duration(random.IntN(1000))*time.Millisecond
+		for m, err := range h.db.Subscribe(run, firn.Query{All: true, From: firn.PositionPoint(firn.Position(h.checkpoint.Load() + 1))}) {
+			at := m.Event.Position
+			if e, ok := errors.AsType[*firn.Error](err); ok && e.Kind == firn.ErrMissed {
+				at, pause = e.Positions[0], 0
+				h.missed = append(h.missed, at)
+			}
+			if at > 0 {
+				checkErased(&m.Event)
+				h.reached = append(h.reached, at)
+				h.checkpoint.Store(uint64(at))
+			}
+		}
+		stop()
+		time.Sleep(pause)
+	}
+}
+
+func (h *holding) checkProjection() {
+	if !slices.EqualFunc(h.reached, h.log, func(p firn.Position, e firn.Event) bool { return p == e.Position }) {
+		h.t.Errorf("the projection has reached %d of %d events: %v", len(h.reached), len(h.log), h.reached)
+	}
+	for _, p := range h.missed {
+		for e, err := range h.db.Read(h.over, firn.Query{All: true, From: firn.PositionPoint(p), Bound: firn.PositionPoint(p)}) {
+			h.t.Errorf("the projection has stopped at position %d, but the store has %+v, %v", p, e, err)
+		}
+	}
+}
+
+// drain waits until the group and the projection have passed the last event, and nothing is parked.
 func (h *holding) drain() {
 	ctx, cancel := context.WithTimeout(h.over, 10*time.Minute)
 	defer cancel()
+	last := h.log[len(h.log)-1].Position
+	for ; h.checkpoint.Load() < uint64(last); time.Sleep(time.Second) {
+		h.must(ctx.Err())
+	}
 	for parked := uint64(1); parked > 0; {
 		_, err := h.history.Watch(h.db).Replay(ctx, "outbox", firn.ParkedSelection{All: true})
 		if err == nil {
-			parked, err = h.db.WaitGroup(ctx, "outbox", h.log[len(h.log)-1].Position)
+			parked, err = h.db.WaitGroup(ctx, "outbox", last)
 		}
 		if err != nil {
 			parked = 1
