@@ -399,7 +399,7 @@ func (n *Node) report() report {
 	return report{
 		Report: n.vet.report(), Moved: n.addresses.moved(), Client: n.o.Self.Client, Version: n.o.Self.Version, Doors: n.o.Self.Doors,
 		Cluster: n.o.Machine.ClusterVersion(), Replica: n.o.Self.Replica, Chain: chain, Indexed: n.indexed.Load(),
-		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
+		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Short: n.ShortOfSpace(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.o.backupReport(), LastBackup: n.lastBackup.Load(),
 		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.warnings(), Issuers: n.o.Self.issuers(), Access: n.o.Self.access(),

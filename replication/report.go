@@ -51,6 +51,7 @@ type report struct {
 
 	DiskFree uint64 `json:"disk_free"`
 	Full     bool   `json:"full,omitempty"`   // it has too little space to take part
+	Short    bool   `json:"short,omitempty"`  // see [Node.ShortOfSpace]
 	Damage   string `json:"damage,omitempty"` // describes the damage to its machine's data
 
 	Down        []string `json:"down,omitempty"`         // members that did not answer its last question

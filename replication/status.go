@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -18,7 +19,8 @@ type Status struct {
 	// Trouble describes a problem of this node or between the replicas; "": none.
 	Trouble string
 
-	NoSpace bool // appends are refused, because disks are full
+	NoSpace   bool   // appends are refused, because disks are full
+	ShortFree uint64 // the least free bytes of a voter that is short of space, and can still free some; 0: none is
 
 	// Warnings are about other members, and about incidents that nobody has dismissed.
 	Warnings []string
@@ -112,6 +114,9 @@ func (n *Node) Status() Status {
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.Doors, r.Applied, r.Version, r.DiskFree, r.Damage
 		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access, ns.LastScrub = r.FailingTasks, r.Warnings, r.Issuers, r.Access, r.LastScrub
 		ns.HoldVersion = r.HoldVersion
+		if takesPart := ns.Up && m.Voter && !r.Full; takesPart && r.Short {
+			s.ShortFree = min(cmp.Or(s.ShortFree, r.DiskFree), r.DiskFree)
+		}
 		if w := lateHoldWarning(ns.ID, ns.HoldVersion, n.reachedVersion()); w != "" {
 			s.Warnings = append(s.Warnings, w)
 		}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/bench"
@@ -99,8 +100,13 @@ func (n *node) readFromRandom(ctx context.Context, random *rand.Rand, q firn.Que
 func subscribe(ctx context.Context, n *node, random *rand.Rand) (int, error) {
 	from := n.pickStart(random)
 	want := n.matching(from, scanEvents, anyEvent)
+	head, _, err := n.db.Head(ctx, firn.Consistency{Local: true})
+	if err != nil {
+		return 0, err
+	}
+	q := firn.Query{All: true, From: firn.PositionPoint(positionOf(from)), Began: firn.Beginning{Position: head, Time: time.Now()}} // as in a first catch-up
 	return n.checkEvents(func(yield func(firn.Event, error) bool) {
-		for e, err := range bench.CatchUp(ctx, n.db, firn.Query{All: true, From: firn.PositionPoint(positionOf(from))}) {
+		for e, err := range bench.CatchUp(ctx, n.db, q) {
 			if !yield(e, err) || e.Position >= positionOf(want[len(want)-1]) {
 				return
 			}

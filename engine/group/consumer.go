@@ -57,6 +57,9 @@ type Delivery struct {
 // the same time, and never more than the group allows. 0 means the group's
 // limit.
 func (c *Coordinator) Consume(inFlight uint32) (*Consumer, error) {
+	if err := c.Stopped(); err != nil {
+		return nil, err
+	}
 	consumer := &Consumer{c: c, limit: inFlight, woken: make(chan struct{}, 1), gone: make(chan struct{})}
 	c.mu.Lock()
 	defer c.mu.Unlock()

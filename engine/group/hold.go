@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/hold"
+	"github.com/firndb/firn/engine/record"
 )
 
 // HoldKind is the kind of a group's [firn.Hold].
@@ -26,7 +27,9 @@ func Holder(e *engine.Engine, g firn.Group) (_ hold.Holder, holds bool) {
 		}
 		return err
 	}
-	return hold.Holder{Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), Find: find}, found && !g.SkipHidden
+	return hold.Holder{
+		Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), NeedsSince: record.Time(progress.RewoundAt), Find: find,
+	}, found && !g.SkipHidden
 }
 
 // holdSearch finds the hidden events that a group has not settled. It begins with the progress and
@@ -169,6 +172,18 @@ func Stopped(g *firn.Group) error {
 
 // Stopped is [Stopped] for the coordinator's group.
 func (c *Coordinator) Stopped() error { return Stopped(new(c.settings())) }
+
+// DropLost drops the parked events that the group can no longer get, so that their streams continue.
+func (c *Coordinator) DropLost(ctx context.Context) error {
+	_, err := c.unpark(ctx, firn.ParkedSelection{All: true}, func(f *flight, a *command.Aside) error {
+		hidden, err := c.reader.countHidden([]engine.Place{placeOf(a)})
+		if hidden > 0 {
+			return c.dropParked(f, a)
+		}
+		return err
+	})
+	return err
+}
 
 // lostBytesMax is about how much a group remembers of its losses.
 const lostBytesMax = 4096

@@ -25,7 +25,9 @@ import (
 func (w *world) survey(o hold.Options) hold.Survey {
 	w.t.Helper()
 	synctest.Wait()
-	o.Ages = time.Now()
+	if o.Ages = time.Now(); o.EndsNow == nil {
+		o.EndsNow = func(*firn.Hold) string { return "" }
+	}
 	survey, err := hold.Take(w.t.Context(), w.s.Engine(), o, func() ([]hold.Holder, error) {
 		if h, holds := group.Holder(w.s.Engine(), w.group); holds {
 			return []hold.Holder{h}, nil
@@ -215,7 +217,7 @@ func TestHoldsEnd(t *testing.T) {
 			t.Errorf("the holds are %+v; want 4 events since %v", holds, hiddenAt)
 		}
 		w.wantScavenged("after six days", 4, 0)
-		if short := w.survey(hold.Options{Shortage: "the disk was full"}); short.Holds != nil || len(short.Losses) != 1 || !strings.HasSuffix(short.Losses[0].What, "because the disk was full") {
+		if short := w.survey(hold.Options{EndsNow: func(*firn.Hold) string { return "the disk was full" }}); short.Holds != nil || short.Kept.HasHolds() || len(short.Losses) != 1 || !strings.HasSuffix(short.Losses[0].What, "because the disk was full") {
 			t.Errorf("with a full disk: %+v", short)
 		}
 
@@ -232,6 +234,56 @@ func TestHoldsEnd(t *testing.T) {
 		w.lead()
 		if got := w.drain("a-1"); len(got) != 1 {
 			t.Errorf("delivered %v", got)
+		}
+	})
+}
+
+func TestRewindBeginsAHold(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true, Hold: time.Hour})
+		w.append("a-1", 2)
+		w.drain("a-1")
+		w.change("a-1", firn.Delete{})
+		time.Sleep(2 * time.Hour)
+		if _, err := w.c.Rewind(t.Context(), 0, false); err != nil {
+			t.Fatal(err)
+		}
+		w.depose()
+		w.s.Restart()
+		w.wantScavenged("after the rewind", 2, 0)
+		if until := w.survey(hold.Options{Counts: true}).Holds[0].Until; time.Until(until).Round(time.Minute) != time.Hour {
+			t.Errorf("the hold ends in %v", time.Until(until))
+		}
+		time.Sleep(time.Hour)
+		if losses := w.survey(hold.Options{}).Losses; len(losses) != 1 {
+			t.Errorf("an hour after the rewind, the losses are %v", losses)
+		}
+	})
+}
+
+func TestLostParkedEventIsDropped(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w.append("a-1", 1)
+		w.append("b-1", 1)
+		u := w.join(0)
+		w.settle(u, firn.Park, w.next(u, 2)...)
+		u.Close()
+		for _, lose := range []bool{false, true} {
+			if lose {
+				w.change("a-1", firn.Delete{})
+				w.scavenge()
+				w.append("a-1", 1)
+			}
+			if err := w.c.DropLost(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got := w.drain("a-1")
+		if info, err := w.c.Info(t.Context()); !slices.Equal(got, []firn.Revision{1}) || info.Parked != 1 || err != nil {
+			t.Errorf("delivered %v, and %d are parked, %v", got, info.Parked, err)
 		}
 	})
 }

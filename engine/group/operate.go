@@ -95,19 +95,21 @@ func (c *Coordinator) replay(f *flight, a *command.Aside) {
 // Drop gives parked events up and continues after them. It returns their
 // number.
 func (c *Coordinator) Drop(ctx context.Context, which firn.ParkedSelection) (uint64, error) {
-	return c.unpark(ctx, which, func(f *flight, a *command.Aside) error {
-		c.remove(f, a)
-		if a.Holds {
-			next := behind(a.Position, a.Revision, string(a.Stream))
-			next.Replay = true
-			c.add(f, next)
-			f.released[string(a.Stream)] = true
-		}
-		dropped := asideAt(command.AsideDropped, placeOf(a))
-		dropped.Attempts, dropped.Parked = a.Attempts, uint64(max(0, c.o.Now().UnixMicro()))
-		c.add(f, dropped)
-		return nil
-	})
+	return c.unpark(ctx, which, c.dropParked)
+}
+
+func (c *Coordinator) dropParked(f *flight, a *command.Aside) error {
+	c.remove(f, a)
+	if a.Holds {
+		next := behind(a.Position, a.Revision, string(a.Stream))
+		next.Replay = true
+		c.add(f, next)
+		f.released[string(a.Stream)] = true
+	}
+	dropped := asideAt(command.AsideDropped, placeOf(a))
+	dropped.Attempts, dropped.Parked = a.Attempts, uint64(max(0, c.o.Now().UnixMicro()))
+	c.add(f, dropped)
+	return nil
 }
 
 // unpark calls each for the selected parked events, in several steps.

@@ -101,11 +101,14 @@ func (w crashing) run() {
 		}
 		var u *group.Consumer
 		for range consumers {
-			u = w.join(limit)
-			u.Prefetch(w.prefetch, nil)
-			held = append(held, w.next(u, 100)...)
+			next := w.join(limit)
+			next.Prefetch(w.prefetch, nil)
+			got := w.next(next, 100)
+			if held = append(held, got...); u == nil || len(got) > 0 { // a poll that holds nothing has ended
+				u = next
+			}
 			if w.polls {
-				u.Detach()
+				next.Detach()
 			}
 		}
 		if !slices.ContainsFunc(held, func(d group.Delivery) bool { return d.Stream == "poison" }) {

@@ -12,6 +12,7 @@ package hold
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/firndb/firn"
@@ -24,7 +25,8 @@ import (
 type Holder struct {
 	Kind, Name string
 	Created    firn.Position // what was hidden by then is not held
-	Keep       time.Duration // for so long after an event was hidden
+	Keep       time.Duration // for so long after an event was hidden,
+	NeedsSince time.Time     // or after this, if that is later: it may have had no need of the event before
 
 	// Find passes the events that the holder needs to the search, each once. It may leave out visible ones.
 	Find func(context.Context, *Search) error
@@ -34,9 +36,8 @@ type Holder struct {
 type Options struct {
 	Ages time.Time // by which the scavenge judges ages, also those of holds
 
-	// Shortage, if it is set, says why no hold lasts longer than KeepMax.
-	Shortage string
-	KeepMax  time.Duration
+	// EndsNow returns why the disks need the space of a hold, or "".
+	EndsNow func(*firn.Hold) string
 
 	After firn.Position // holders may leave out the events up to here; 0 for a scavenge
 
@@ -73,15 +74,11 @@ func Take(ctx context.Context, e *engine.Engine, o Options, holders func() ([]Ho
 		return Survey{}, err
 	}
 	for _, h := range all {
-		s, err := newSearch(e, sight, &h, &o, b)
+		s, err := search(ctx, e, sight, &h, &o, b)
 		if err != nil {
 			return Survey{}, err
 		}
-		if err := h.Find(ctx, s); err != nil {
-			return Survey{}, err
-		}
 		if s.hold.Events > 0 {
-			s.hold.Until = s.hold.Since.Add(s.keep)
 			survey.Holds = append(survey.Holds, s.hold)
 		}
 		if s.lost.events > 0 {
@@ -102,6 +99,12 @@ const (
 type bound struct {
 	command.Kept
 	streamBytes, categoryBytes int
+}
+
+func (b *bound) clone() bound {
+	c := *b
+	c.Categories, c.Streams = maps.Clone(b.Categories), maps.Clone(b.Streams)
+	return c
 }
 
 // keep adds an event that was not hidden at a cutoff. If too many streams are named, all events of its

@@ -1,6 +1,7 @@
 package hold
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -22,8 +23,7 @@ type Search struct {
 
 	owed    command.Cutoff // what was hidden by then is not held
 	expired command.Cutoff // what was hidden by then is lost
-	keep    time.Duration
-	why     string // it is lost
+	why     string         // it is lost
 
 	hold firn.Hold
 	lost lostEvents
@@ -35,24 +35,35 @@ type Event struct {
 	Bytes int
 }
 
-func newSearch(e *engine.Engine, sight engine.Sight, h *Holder, o *Options, b *bound) (s *Search, err error) {
+// search adds a holder's events to a bound.
+func search(ctx context.Context, e *engine.Engine, sight engine.Sight, h *Holder, o *Options, b *bound) (s *Search, err error) {
 	s = &Search{
-		Head: sight.Head(), After: o.After, engine: e, sight: sight, bound: b, expired: b.Cutoff,
-		keep: h.Keep, why: "after a hold of " + times.FormatEvery(h.Keep),
+		Head: sight.Head(), After: o.After, engine: e, sight: sight, bound: b, why: "after a hold of " + times.FormatEvery(h.Keep),
 		hold: firn.Hold{Kind: h.Kind, Name: h.Name, Since: o.Ages.UTC().Truncate(time.Second)},
 	}
-	if o.Shortage != "" && o.KeepMax < h.Keep {
-		s.keep, s.why = o.KeepMax, "because "+o.Shortage
-	}
 	if s.owed, err = e.OwedAfter(h.Created); err != nil {
+		return nil, err
+	}
+	if expired := o.Ages.Add(-h.Keep); !o.Counts && !expired.Before(h.NeedsSince) {
+		if s.expired, err = s.cutoffAt(expired); err != nil {
+			return nil, err
+		}
+	}
+	again, before := *s, b.clone()
+	if err := h.Find(ctx, s); err != nil || s.hold.Events == 0 {
 		return s, err
 	}
-	if o.Counts {
-		s.expired = command.Cutoff{}
-	} else if s.keep > 0 {
-		s.expired, err = s.cutoffAt(o.Ages.Add(-s.keep))
+	s.hold.Until = slices.MaxFunc([]time.Time{s.hold.Since, h.NeedsSince.UTC().Truncate(time.Second)}, time.Time.Compare).Add(h.Keep)
+	why := o.EndsNow(&s.hold)
+	if why == "" {
+		return s, nil
 	}
-	return s, err
+	if o.Counts {
+		s.hold.Until = again.hold.Since
+		return s, nil
+	}
+	*b, again.expired, again.why = before, b.Cutoff, "because "+why
+	return &again, h.Find(ctx, &again)
 }
 
 func (s *Search) cutoffAt(moment time.Time) (command.Cutoff, error) {

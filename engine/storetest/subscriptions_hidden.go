@@ -66,7 +66,7 @@ func testHiddenFromSubscriptions(s *tester) {
 			}
 		}
 		_, err := untilCaughtUp(s.t.Context(), s, firn.Query{All: true, Began: firn.Beginning{Position: 99, Time: began.Began.Time}})
-		s.want(firn.ErrOtherHistory, err)
+		_ = s.want(firn.ErrOtherHistory, err)
 	})
 	s.sub("a truncation stops those that select the event", func(s *tester) {
 		s.misses(all.ResumeAfter(empty), "old-1", 1)

@@ -4,13 +4,17 @@ package servertest_test
 
 import (
 	"errors"
+	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
 )
 
 // holdOne creates a group, and deletes an event that it has yet to handle.
@@ -70,6 +74,34 @@ func TestPurgeLeavesHeldEvents(t *testing.T) {
 	}
 }
 
+// A follower that is near its reserve ends the holds that take a notable part of its space.
+func TestHoldsNearTheReserve(t *testing.T) {
+	t.Parallel()
+	var free [3]atomic.Uint64
+	const smallReserve = 1 << 20
+	c := servertest.StartWith(t, 3, func(i int, c *server.Config) {
+		free[i].Store(roomy)
+		c.DiskReserve, c.DiskFree = smallReserve, func() (uint64, error) { return free[i].Load(), nil }
+	})
+	db := c.Dial()
+	holdOne(t, db, firn.Group{Name: "small", Category: "order"})
+	_, err := db.CreateGroup(t.Context(), firn.Group{Name: "large", Category: "scan"})
+	if err == nil {
+		_, err = db.Append(t.Context(), firn.To("scan-1", firn.Any, firn.Draft{Type: "T", ContentType: "text/plain", Data: make([]byte, smallReserve/10)}))
+	}
+	if err == nil {
+		_, err = db.Change(t.Context(), "scan-1", firn.Any, firn.Delete{})
+	}
+	free[(c.AwaitLeader()+1)%3].Store(smallReserve * 3 / 2)
+	var done wire.Scavenged
+	for ; err == nil && done.Lost == nil; time.Sleep(100 * time.Millisecond) {
+		done, err = db.Scavenge(t.Context(), firn.NewID(), nil)
+	}
+	if err != nil || len(done.Holds) != 1 || done.Holds[0].Name != "small" || !strings.HasSuffix(done.Lost[0], "because a disk was nearly full") {
+		t.Errorf("the scavenge reports %+v, %v", done, err)
+	}
+}
+
 func TestGroupStopsWhenItsHoldEnds(t *testing.T) {
 	t.Parallel()
 	for why, hold := range map[string]time.Duration{"after a hold of 1s": time.Second, "because the disk was full": 0} {
@@ -114,6 +146,13 @@ func TestGroupStopsWhenItsHoldEnds(t *testing.T) {
 			}
 			_, err := takeOne(t, db, "billing")
 			wantStopped("a consumer after an update", err)
+			poll, err := http.Post("http://"+c.HTTP(c.AwaitLeader())+"/v1/groups/billing/take?wait=0s", "", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _ = poll.Body.Close(); poll.StatusCode != http.StatusGone {
+				t.Errorf("a poll gets %s", poll.Status)
+			}
 			if _, err := db.ResumeGroup(t.Context(), "billing"); err != nil {
 				t.Fatal(err)
 			}

@@ -213,7 +213,7 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 	case *command.Fire, *command.PauseSchedules, *command.ReviewSchedules:
 		return a.applySchedules(micros, nil, nil, item)
 	case *command.Settle:
-		return command.Result{}, a.groups.Settle(a.batch, item, a.progress.Head, a.version)
+		return command.Result{}, a.groups.Settle(a.batch, item, a.progress.Head, micros, a.version)
 	case *command.SetBucketRecord:
 		return command.Result{}, a.setBucketRecord(item)
 	case *command.SetIdentity:

@@ -45,6 +45,7 @@ var dumpedUnder = map[string]struct {
 	"removed":                 {keys.AppendRemovedKey(nil, 2, "order-1"), `removed layer=2 stream="order-1" first_revision=300 events=2 bytes=700 first=101 last=300 hashes=true`},
 	"removed-without-digests": {keys.AppendRemovedKey(nil, 2, "order-1"), `hashes=true no_digests=true`},
 	"removed-without-hashes":  {keys.AppendRemovedKey(nil, 2, "order-1"), `last=300 key=`},
+	"removed-with-types":      {keys.AppendRemovedKey(nil, 2, "order-1"), `removed layer=2 stream="order-1" first_revision=300 `},
 	"scavenged":               {keys.Meta(keys.MetaScavenged), `position=300 `},
 	"scavenged-kept":          {keys.Meta(keys.MetaScavenged), `position=300 `},
 	"holds":                   {keys.Meta(keys.MetaHolds), `name="holds" position=77 `},

@@ -91,7 +91,7 @@ func (a *Applier) putProgress(b pebbledb.Batch, g *Progress) error {
 
 // Settle judges a step of a group and writes it. It reads no keys, because the
 // step contains everything that it removes.
-func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Position, version uint64) error {
+func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Position, micros int64, version uint64) error {
 	i, found := a.All.Find(string(item.Group))
 	if !found {
 		return firn.Errorf(firn.ErrNotFound, "there is no group %.128q", item.Group)
@@ -119,14 +119,17 @@ func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Posit
 			return err
 		}
 	}
-	reached := before.Reached
+	reached, rewoundAt := before.Reached, before.RewoundAt
 	if item.Rewind {
 		reached = max(reached, before.Through)
+	}
+	if item.Rewind && item.Since > 0 && version >= command.VersionHolds {
+		rewoundAt = micros
 	}
 	return a.putProgress(b, &Progress{
 		Name: before.Name, Created: before.Created, Step: item.Step,
 		Through: item.Through, Reached: reached, Open: item.Open, Counts: item.Counts, Hidden: max(before.Hidden, item.Hidden),
-		Since: cmp.Or(item.Since, before.Since),
+		Since: cmp.Or(item.Since, before.Since), RewoundAt: rewoundAt,
 	})
 }
 

@@ -32,6 +32,8 @@ type Progress struct {
 
 	// Since is the position from which the group is known to have left out no event; 0: not recorded yet.
 	Since firn.Position
+
+	RewoundAt int64 // µs, of the last rewind since command.VersionHolds; 0: none
 }
 
 // Floor returns the position up to which no event is open.
@@ -50,12 +52,16 @@ func (g *Progress) Floor() firn.Position {
 //	open     uvarint count, then each: uvarint, position less the one before
 //	hidden   uvarint, only if it or since is above 0
 //	since    uvarint, only if above 0
+//	rewound  uvarint, only if it and since are above 0
 func (g *Progress) Append(dst []byte) []byte {
 	dst = append(dst, keys.ValueVersion)
 	for _, n := range []uint64{uint64(g.Created), g.Step, uint64(g.Through), uint64(g.Reached), g.Counts.Due, g.Counts.Retrying, g.Counts.Parked, g.Counts.Waiting} {
 		dst = binary.AppendUvarint(dst, n)
 	}
-	return command.AppendGroupTail(command.AppendOpen(dst, g.Open), g.Hidden, g.Since)
+	if dst = command.AppendGroupTail(command.AppendOpen(dst, g.Open), g.Hidden, g.Since); g.Since == 0 || g.RewoundAt == 0 {
+		return dst
+	}
+	return binary.AppendUvarint(dst, uint64(g.RewoundAt))
 }
 
 func ParseProgress(key, value []byte) (*Progress, error) {
@@ -68,7 +74,11 @@ func ParseProgress(key, value []byte) (*Progress, error) {
 		before += firn.Position(r.Uvarint())
 		g.Open = append(g.Open, before)
 	}
-	g.Hidden, g.Since = command.ReadGroupTail(&r)
+	if g.Hidden, g.Since = command.ReadGroupTail(&r); len(r.Rest) > 0 {
+		if g.RewoundAt = int64(r.Uvarint()); g.RewoundAt == 0 {
+			r.Fail("rewound")
+		}
+	}
 	if !ok || string(rest) != string(rune(kindProgress)) || !r.Done() {
 		return nil, keys.DamagedValue(key, value)
 	}

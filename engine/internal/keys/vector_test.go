@@ -194,7 +194,7 @@ func values() []struct {
 			if err != nil {
 				return nil, err
 			}
-			return strings.Replace(fmt.Sprintf("%+v", *g), " Since:0", "", 1), nil // the vector is older than that field
+			return strings.Replace(fmt.Sprintf("%+v", *g), " Since:0 RewoundAt:0", "", 1), nil // the vector is older than these fields
 		}},
 		{"group-aside", groups.AppendAside(nil, &set), func(b []byte) (any, error) {
 			a, err := groups.ParseAside(groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), b)

@@ -52,7 +52,7 @@ func (s *Service) consume(ctx context.Context, name string, inFlight uint32, tak
 	if err != nil {
 		return nil, err
 	}
-	c, err := s.delivering(ctx, name)
+	c, err := s.coordinator(ctx, name)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,11 @@ func (g Guard) PauseGroup(ctx context.Context, name string, paused bool) (firn.P
 	if err != nil {
 		return 0, err
 	}
+	if c, _ := g.s.coordinator(ctx, name); !paused && c != nil && c.Stopped() != nil {
+		if err := c.DropLost(ctx); err != nil {
+			return 0, err
+		}
+	}
 	for {
 		p, err := g.s.definePaused(ctx, who.Name, name, paused)
 		if errors.Is(err, firn.ErrConflict) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -32,8 +33,9 @@ const (
 	surveyRest     = 100                    // times as long as another has taken
 	surveyPatience = 200 * time.Millisecond // of those who ask
 
-	// shortHold spares the groups that are only a moment behind, while the disk is near its reserve.
-	shortHold = time.Minute
+	// While a disk is near its reserve, a hold ends that takes one in so many of its free bytes. Ending a
+	// smaller one would stop a group for nothing.
+	shortShare = 100
 )
 
 func newHolds(groups *coordinators) *holds {
@@ -92,24 +94,34 @@ func (s *Service) Holds(ctx context.Context) []firn.Hold {
 	return *b.holds.last.Load()
 }
 
+// fillDisk reports whether a hold has ended while a disk is short of space.
+func (h *holds) fillDisk(ctx context.Context) bool {
+	disks := h.replica.Log.Status()
+	hasEnded := func(held firn.Hold) bool { return !held.Until.After(h.service.options.Now()) }
+	return (disks.NoSpace || disks.ShortFree > 0) && slices.ContainsFunc(h.service.Holds(ctx), hasEnded)
+}
+
 // forScavenge surveys the holds for a scavenge, leaving out the events up to a position.
 func (h *holds) forScavenge(ctx context.Context, after firn.Position) (hold.Survey, time.Time, error) {
 	ages, err := h.replica.agesAsOf(h.service.options.Now())
 	if err != nil {
 		return hold.Survey{}, ages, err
 	}
-	o := hold.Options{Ages: ages, After: after}
-	if log := h.replica.Log; log.Status().NoSpace {
-		o.Shortage = "the disk was full"
-	} else if log.ShortOfSpace() {
-		o.Shortage, o.KeepMax = "the disk was nearly full", shortHold
-	}
-	survey, err := h.survey(ctx, o)
+	survey, err := h.survey(ctx, hold.Options{Ages: ages, After: after})
 	return survey, ages, err
 }
 
 func (h *holds) survey(ctx context.Context, o hold.Options) (hold.Survey, error) {
-	e := h.replica.Engine
+	e, disks := h.replica.Engine, h.replica.Log.Status()
+	o.EndsNow = func(held *firn.Hold) string {
+		if disks.NoSpace {
+			return "the disk was full"
+		}
+		if disks.ShortFree > 0 && held.Bytes >= disks.ShortFree/shortShare {
+			return "a disk was nearly full"
+		}
+		return ""
+	}
 	return hold.Take(ctx, e, o, func() (all []hold.Holder, _ error) {
 		definitions, _ := e.Definitions(command.ClassGroup)
 		for i := range definitions {

@@ -60,6 +60,7 @@ const (
 	scavengeBytes = 1 << 30          // or this many bytes
 	sweepRest     = 1                // on a node in use, a sweep rests this many times as long as it works
 	countRetry    = 5 * time.Minute
+	countUrgent   = time.Minute // while held events fill a disk
 	countRest     = 2
 	sweepLogEvery = 10 * time.Second
 )
@@ -81,7 +82,7 @@ func (w *sweeper) step(ctx context.Context) (task.Next, error) {
 	}
 	now := w.clock()
 	since := now.Sub(w.counted) // below 0: the clock was put back
-	isUrgent := since >= shortHold && w.replica.Log.ShortOfSpace() && len(w.service.Holds(ctx)) > 0
+	isUrgent := since >= countUrgent && w.leads() && w.holds.fillDisk(ctx)
 	if since >= 0 && since < countEvery && !isUrgent {
 		return task.Skip(sweepPoll), nil
 	}
@@ -123,7 +124,7 @@ func (w *sweeper) decide(ctx context.Context, could uint64, isUrgent bool) error
 		return nil
 	}
 	stats, err := w.replica.Engine.Stats()
-	if err == nil && worth(could, stats.Bytes, s.daily()) {
+	if err == nil && worth(could, stats.Bytes, s.daily() || isUrgent) {
 		_, err = w.scavenge(ctx, "", firn.NewID())
 	}
 	return err
@@ -214,6 +215,7 @@ func (w *sweeper) scavenge(ctx context.Context, actor string, id firn.ID) (done 
 		if result.Appended.Repeated && w.replica.Engine.KeepsHidden() { // the survey does not say what that attempt has left
 			id = firn.NewID()
 		} else if !errors.Is(err, firn.ErrStale) {
+			w.holds.last.Store(&survey.Holds)
 			done = reportOf(&survey)
 			done.Position, done.Time = result.Appended.Position, result.Appended.Time
 			return done, withID(err, id)

@@ -37,7 +37,9 @@ func TestHoldsUnderFaults(t *testing.T) {
 
 		working, stopWork := context.WithCancel(d.over)
 		var users, worker sync.WaitGroup
+		h.write(time.Now().Add(time.Second)) // so that something is held, whatever the faults are
 		end := time.Now().Add(d.o.For)
+		h.scavenge(time.Now().Add(time.Millisecond))
 		users.Go(func() { h.write(end) })
 		users.Go(func() { h.scavenge(end) })
 		worker.Go(func() { h.work(working, end) })
@@ -92,8 +94,8 @@ func (h *holding) begin() {
 }
 
 func (h *holding) write(end time.Time) {
-	random := rand.New(rand.NewPCG(h.seed, 1))
-	for n := 0; time.Now().Before(end); n++ {
+	random := rand.New(rand.NewPCG(h.seed, uint64(4+len(h.log))))
+	for n := len(h.log); time.Now().Before(end); n++ {
 		category := []string{"counted", "aged", "deleted", "truncated"}[random.IntN(4)]
 		draft := firn.Draft{ID: firn.NewID(), Type: "Sold", Tags: []string{fmt.Sprint("buyer:", n), "seller:0"}, Data: []byte(`{"buyer":"secret","seller":""}`)}
 		e := firn.Event{Stream: fmt.Sprint(category, "-", random.IntN(3)), ID: draft.ID, Type: draft.Type}
