@@ -288,6 +288,24 @@ func TestLostParkedEventIsDropped(t *testing.T) {
 	})
 }
 
+// An append that was delayed, or is imported, can be too old already when it follows the survey.
+func TestOldEventAfterTheSurvey(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w.change(firn.CategoriesStream, firn.Limits{Category: "a", MaxAge: time.Second})
+		proposed := time.Now()
+		time.Sleep(time.Minute)
+		survey := w.survey(hold.Options{})
+		if _, err := w.s.AppendAt(t.Context(), proposed, firn.To("a-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
+			t.Fatal(err)
+		}
+		if removed, got := w.scavengeBy(survey), w.drain("a-1"); removed != 0 || len(got) != 1 {
+			t.Errorf("%d events were removed, and %v delivered", removed, got)
+		}
+	})
+}
+
 func TestScavengeWithOutdatedSurvey(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -79,8 +79,16 @@ func (a *Applier) keptAt(kept *command.Kept, ages int64) (*command.Kept, error) 
 		return nil, firn.Errorf(firn.ErrStale, "another scavenge has come first")
 	case !kept.HasHolds() && kept.Position == a.progress.Head && kept.Micros >= ages:
 		return nil, nil
+	case kept.Position == a.progress.Head:
+		return kept, nil
 	}
-	return kept, nil
+	// An event after the cutoff may be older than that, and must not count as expired by then.
+	l := a.reader()
+	defer l.Close()
+	next, err := l.TimeAt(kept.Position + 1)
+	earlier := *kept
+	earlier.Micros = min(kept.Micros, next)
+	return &earlier, err
 }
 
 // beginHolds notes that the cluster reaches VersionHolds. What is hidden by then is never held.
