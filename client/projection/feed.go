@@ -76,7 +76,7 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 	if err != nil {
 		return err
 	}
-	if s.position == 0 {
+	if s.position == 0 && s.history != end.History {
 		first, err := f.firstMark(ctx, firn.StartPoint())
 		if err != nil {
 			return err
@@ -84,6 +84,11 @@ func (r *Runner) fill(ctx context.Context, s *set, shown *state, once bool) erro
 		s.history, f.start = end.History, stamp{end.At, time.UnixMicro(0)}
 		if !first.Began.IsZero() {
 			f.start = stamp{first.Began.Position, first.Began.Time}
+		}
+		if end.At == 0 { // the checkpoint stays at 0, so only the history makes the next run resume
+			if err := f.commit(ctx, nil); err != nil {
+				return err
+			}
 		}
 	}
 	from, head := s.history, end.At

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -143,6 +144,30 @@ func TestEventsThatVanishAhead(t *testing.T) {
 	p.Query.AcceptMissed = true
 	passed(t, run(t, runner(t, db, s, p, quick)).Runner, head(t, s))
 	if d := shown(t, db).diff(counts{"gauge-1": {4, 6}, "gauge-2": {1, 0}, "gauge-3": {1, 2}}); d != "" {
+		t.Error(d)
+	}
+}
+
+func TestSetThatServesAnEmptyStoreResumes(t *testing.T) {
+	s, db, p := servertest.Start(t, 1).Dial(), connect(t, database(t)), counting(everything)
+	for _, empty := range []firn.Store{firn.Memory(), s} { // an empty set fits any store
+		caughtUp := make(chan struct{})
+		o, signal := quick, sync.OnceFunc(func() { close(caughtUp) })
+		o.OnProgress = func(p projection.Progress) {
+			if p.CaughtUp {
+				signal()
+			}
+		}
+		r := run(t, runner(t, db, empty, p, o))
+		<-caughtUp
+		if err := r.stop(); !errors.Is(err, context.Canceled) {
+			t.Fatal(err)
+		}
+	}
+	add(t, s, "Read", "gauge-1", "gauge-1", "gauge-1")
+	change(t, s, "gauge-1", firn.Limits{MaxCount: 1})
+	passed(t, run(t, runner(t, db, s, p, quick)).Runner, head(t, s))
+	if d := shown(t, db).diff(counts{"gauge-1": {3, 3}}); d != "" {
 		t.Error(d)
 	}
 }

@@ -17,10 +17,10 @@ import (
 type exportOptions struct {
 	flags.Filter
 	flags.Freshness
-	stream, category string
-	from, at         string
-	upcast           bool
-	into, endpoint   string
+	stream, category     string
+	from, at             string
+	upcast, acceptMissed bool
+	into, endpoint       string
 }
 
 func newExportCommand(c *console) *cobra.Command {
@@ -36,7 +36,8 @@ partitioned by day to a directory or a bucket; later runs add only new events. E
 files never change, so after an erasure each run ends with exit status 1.
 
 With --upcast, an event that cannot be upcast is exported as stored and reported on
-standard error. The export continues, and ends with exit status 1.
+standard error. The export continues, and ends with exit status 1. With --into, it fails
+there instead.
 
 See firn docs guides/integrations for Parquet.`,
 		Example: `  firn export | gzip > store.ndjson.gz
@@ -79,6 +80,7 @@ See firn docs guides/integrations for Parquet.`,
 	f.StringVar(&o.at, "at", "", "export the events as of this point in time")
 	f.BoolVar(&o.upcast, "upcast", false, "apply upcasters instead of exporting events as stored")
 	f.StringVar(&o.into, "into", "", "with -o parquet: directory or s3://BUCKET/PREFIX to add new events to")
+	f.BoolVar(&o.acceptMissed, "accept-missed", false, "with --into: continue past events that were truncated or scavenged before they were exported")
 	f.StringVar(&o.endpoint, "bucket-endpoint", "", "endpoint URL of the object storage provider (default: AWS)")
 	o.Freshness.Add(f)
 	return cmd
@@ -90,7 +92,7 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 	if err != nil {
 		return q, err
 	}
-	q.Raw, q.Consistency = !o.upcast, o.Consistency()
+	q.Raw, q.Consistency, q.AcceptMissed = !o.upcast, o.Consistency(), o.acceptMissed
 	if q.From, err = c.parsePoint("--from", o.from, q.Stream != ""); err != nil {
 		return q, err
 	}
@@ -145,15 +147,8 @@ func runExport(s *session, q firn.Query, parquet bool) error {
 		hide()
 		_, err = fmt.Fprintln(s.err, "firn: the export contains only events, not retention policies, tombstones, folds, upcasters, schemas, groups, schedules or users; use firn backup create to copy everything")
 	}
-	if err != nil {
-		return err
-	}
-	return faultsExported(faults)
-}
-
-func faultsExported(faults uint64) error {
-	if faults > 0 {
+	if err == nil && faults > 0 {
 		return fmt.Errorf("%s could not be upcast and went into the export as stored; each is named above", plural(faults, "event"))
 	}
-	return nil
+	return err
 }

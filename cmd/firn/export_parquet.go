@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/connect/parquetout"
 )
 
@@ -22,6 +23,8 @@ func (o *exportOptions) destination(c *console, parquet bool) (bucket.Bucket, er
 	switch url := o.into; {
 	case o.endpoint != "" && !bucket.IsURL(url):
 		return nil, usage("--bucket-endpoint requires --into s3://BUCKET/PREFIX")
+	case url == "" && o.acceptMissed:
+		return nil, usage("--accept-missed requires --into")
 	case url == "":
 		return nil, nil
 	case !parquet:
@@ -48,24 +51,25 @@ func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
 	if err != nil {
 		return err
 	}
+	status, err := s.db.Status(s.ctx, "")
+	if err != nil {
+		return err
+	}
 	s.patience.Rest() // each read has a timer, and a bucket gives up by itself
 	show := s.progress("export, position", func() {})
-	var events, faults uint64
-	var lastFault firn.Position // a segment may be read twice
+	var events uint64
 	export := parquetout.Export{
-		Bucket: into, Query: q, HeadTime: headTime,
+		Bucket: into, Query: q, HeadTime: headTime, OnlyReads: status.Version < command.VersionHolds,
 		Read: func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 			return patience.Timed(ctx, s.timeout+s.timeout/timeoutMargin, q, s.db.Read)
 		},
-		Progress: func(e *firn.Event, head firn.Position) error {
+		Subscribe: func(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
+			return patience.Timed(ctx, s.timeout+s.timeout/timeoutMargin, q, s.db.Subscribe)
+		},
+		Progress: func(e *firn.Event, head firn.Position) {
 			if events++; events%progressEvents == 0 {
 				show(uint64(min(e.Position, head)), uint64(head))
 			}
-			if e.Fault == nil || e.Position <= lastFault {
-				return nil
-			}
-			faults, lastFault = faults+1, e.Position
-			return s.noteFault(e)
 		},
 	}
 	r, err := export.Run(s.ctx)
@@ -80,7 +84,7 @@ func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.checkErasures(&r, q.Consistency), faultsExported(faults))
+	return s.checkErasures(&r, q.Consistency)
 }
 
 // checkErasures fails every run, for as long as the files may hold erased values. The run has added its

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -56,6 +57,42 @@ func TestExportInto(t *testing.T) {
 	if r := o.run("", "read", "--types", "A", "--no-mark"); strings.Count(r.out, "\n") != 2 || strings.Contains(r.out, "mark") {
 		t.Errorf("read --no-mark: %+v", r)
 	}
+}
+
+func TestExportIntoMissesNothingSilently(t *testing.T) {
+	o := startNodes(t, 1)
+	export := []string{"export", "-o", "parquet", "--upcast", "--into", t.TempDir()}
+	add := func(streams ...string) {
+		for _, stream := range streams {
+			o.want(exitDone, "", "append", stream, "--type", "A", "--data", "{}")
+		}
+	}
+	fails := func(words string) {
+		t.Helper()
+		if r := o.run("", export...); r.out != "" || !strings.Contains(r.err, words) {
+			t.Errorf("want %q: %+v", words, r)
+		}
+	}
+	upcast := func(jq string) {
+		file := filepath.Join(t.TempDir(), "c.yaml")
+		if err := os.WriteFile(file, []byte("{upcaster: c, category: c, steps: [{type: A, from: 1, to: 2, jq: '"+jq+"'}]}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o.want(exitDone, "", "apply", file, "--yes")
+	}
+	o.want(exitDone, `"events":0,`, export...)
+	add("a-1", "a-1")
+	o.want(exitDone, "", "delete", "a-1", "--yes")
+	o.want(exitDone, `"events":2,`, export...)
+	add("b-1", "b-1")
+	o.want(exitDone, "", "truncate", "b-1", "--before", "1", "--yes")
+	fails(`missed revision 0 of stream "b-1"`)
+	o.want(exitDone, `"events":1,`, append(export, "--accept-missed")...)
+	upcast(".n = 1")
+	o.want(exitDone, "", "append", "c-1", "--type", "A", "--data", "[]")
+	fails("could not be upcast")
+	upcast("{n: 1}")
+	o.want(exitDone, `"events":1,`, export...)
 }
 
 // BenchmarkExportParquet reads all events of a node, without and with writing them as Parquet.

@@ -469,6 +469,23 @@ def test_it_stops_at_events_that_it_has_missed(bench: Bench, db: Firn, name: str
     assert counts(bench) == {"a": 2}
 
 
+def test_a_set_that_serves_an_empty_store_resumes(firn_url: str, tmp_path: Path) -> None:
+    with ExitStack() as stack:
+        bench = Bench("sqlite3", firn_url, tmp_path, stack)
+        projection = counting(bench, "c", ignore=["deletes"])
+        bench.db.rebuild_projection(projection, bench.database)
+        history = bench.sql("SELECT history FROM firn_projections")
+        bench.sql(f"UPDATE firn_projections SET history = '{uuid4()}'")  # an empty set fits any store
+        runner = bench.start(projection)
+        until(lambda: bench.sql("SELECT history FROM firn_projections") == history)
+        runner.end()
+        later = add(bench.db, "c", "aaa")
+        bench.db.delete("c-a")
+        bench.start(projection)
+        bench.wait_for(later)
+        assert counts(bench) == {"a": 3}
+
+
 @both_databases
 @pytest.mark.parametrize("meanwhile", ["nothing", "the start is lost", "a delete"])
 def test_an_interrupted_build_passes_older_removals(

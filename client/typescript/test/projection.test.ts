@@ -46,7 +46,7 @@ async function until(holds: () => unknown): Promise<void> {
 }
 
 /** An empty schema, a category of its own, and a projection that a repeated or missing event spoils. */
-async function prepare(t: TestContext) {
+async function prepare(t: TestContext, nodes = addresses) {
   assert.ok(
     process.env.PGHOST,
     "PGHOST is not set; .ci/run typescript starts a server and sets it",
@@ -56,7 +56,7 @@ async function prepare(t: TestContext) {
   const pool = new pg.Pool({ options, application_name: category });
   const reader = new pg.Pool({ options });
   const warnings: FirnWarning[] = [];
-  const firn = new Firn(addresses, { onWarning: (warning) => warnings.push(warning) });
+  const firn = new Firn(nodes, { onWarning: (warning) => warnings.push(warning) });
   const runs: { end(): Promise<void> }[] = [];
   t.after(async () => {
     await Promise.allSettled(runs.map((run) => run.end()));
@@ -544,6 +544,28 @@ test("it stops at events that it has missed", async (t) => {
   start(counting({ acceptMissed: true }));
   await wait(later);
   assert.deepEqual(await counts(), { a: 2 });
+});
+
+test("a set that serves an empty store resumes", async (t) => {
+  const empty = await startFirn();
+  t.after(empty.stop);
+  const { add, category, counting, counts, firn, sql, start, wait } = await prepare(
+    t,
+    empty.addresses,
+  );
+  const hasHistory = "SELECT 1 FROM firn_projections WHERE history NOT LIKE '00000000-%'";
+  await counting().rebuild();
+  await sql(`UPDATE firn_projections SET history = '${randomUUID()}'`); // an empty set fits any store
+  const foreign = await sql("SELECT history FROM firn_projections");
+  const run = start(counting());
+  await until(async () => (await sql(`${hasHistory} AND history <> '${foreign[0]}'`)).length);
+  await run.end();
+  const later = await add("aaa");
+  await firn.delete(`${category}-a`);
+  const resumed = start(counting({ ignore: ["deletes"] }));
+  await wait(later);
+  await resumed.end();
+  assert.deepEqual(await counts(), { a: 3 });
 });
 
 for (const meanwhile of ["nothing", "the start is lost", "a delete"]) {

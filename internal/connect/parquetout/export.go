@@ -26,13 +26,15 @@ const (
 // other runs on where the segment ends. A file's name is its day and its segment, so an event can
 // only ever be in one file. A run that repeats the work of another replaces its files.
 type Export struct {
-	Bucket   bucket.Bucket
-	Query    firn.Query
-	Read     func(context.Context, firn.Query) iter.Seq2[firn.Event, error]
-	HeadTime time.Time // of the store's last event, asked before Run
+	Bucket    bucket.Bucket
+	Query     firn.Query
+	Read      func(context.Context, firn.Query) iter.Seq2[firn.Event, error]
+	Subscribe func(context.Context, firn.Query) iter.Seq2[firn.Message, error]
+	HeadTime  time.Time // of the store's last event, asked before Run
+	OnlyReads bool      // the store gives subscriptions no hidden events
 
-	Progress     func(e *firn.Event, head firn.Position) error // is called for each event that is read
-	SegmentBytes int64                                         // 0: the default
+	Progress     func(e *firn.Event, head firn.Position) // is called for each event that is read
+	SegmentBytes int64                                   // 0: the default
 }
 
 // Result says what a run has stored.
@@ -51,7 +53,16 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	st, err := openState(ctx, x.Bucket, state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime})
+	st := state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime}
+	for first, err := range x.Subscribe(ctx, firn.Query{All: true, Raw: true, Consistency: x.Query.Consistency}) {
+		if err != nil {
+			return Result{}, err
+		} else if first.Mark != nil {
+			st.Beginning = first.Mark.Began
+		}
+		break
+	}
+	st, err = openState(ctx, x.Bucket, st)
 	if err != nil {
 		return Result{}, err
 	}
@@ -66,13 +77,13 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 	r := Result{History: st.History, began: st.Began, query: x.Query}
 	for st.Through < head.At {
 		seg.reset(st.Through)
-		if err := x.fill(ctx, seg, head, 0); err != nil {
+		if err := x.fill(ctx, &st, seg, head, 0); err != nil {
 			return r, err
 		}
-		if seg.events == 0 {
+		if seg.through <= seg.after || seg.events == 0 && x.seeksStart(seg) {
 			break
 		}
-		if err := x.settle(ctx, seg, head); err != nil {
+		if err := x.settle(ctx, &st, seg, head); err != nil {
 			return r, err
 		}
 		end, err := x.markAt(ctx, firn.PositionPoint(seg.through))
@@ -126,14 +137,48 @@ func (x *Export) checkThrough(ctx context.Context, st *state) error {
 	return nil
 }
 
+// seeksStart reports whether the segment begins at the query's From, which the store may not have reached.
+func (x *Export) seeksStart(seg *segment) bool {
+	return seg.after == 0 && x.Query.From.Kind() > firn.PointStart
+}
+
+// follow is like Read up to a position. As a subscription that resumes, it also gets the events that
+// were deleted or have expired since the export began, and fails at those that are gone.
+func (x *Export) follow(ctx context.Context, q firn.Query, end firn.Position) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
+		q.Bound, q.Mark.At = firn.Point{}, end
+		for m, err := range x.Subscribe(ctx, q) {
+			stop, _ := errors.AsType[*firn.Error](err)
+			stopsLater := stop != nil && stop.Stream != "" && len(stop.Positions) == 1 && stop.Positions[0] > end
+			switch {
+			case m.Mark != nil && (m.Mark.At >= end || m.Mark.Kind == firn.CaughtUp):
+				q.Mark.At = min(m.Mark.At, end)
+				return
+			case m.Mark != nil:
+			case stopsLater, m.Event.Position > end, !yield(m.Event, err):
+				return
+			}
+		}
+	}
+}
+
 // fill reads events into an empty segment up to a position, or for 0 until the segment is full.
-func (x *Export) fill(ctx context.Context, seg *segment, head firn.Mark, through firn.Position) error {
+func (x *Export) fill(ctx context.Context, st *state, seg *segment, head firn.Mark, through firn.Position) error {
 	q := x.Query // its Bound stays: a read of the past would show streams that were deleted since
 	q.History, q.Mark = head.History, new(firn.Mark)
-	if seg.after > 0 {
+	if !x.seeksStart(seg) {
 		q.From = firn.PositionPoint(seg.after + 1)
 	}
-	for e, err := range x.Read(ctx, q) {
+	events := x.Read(ctx, q)
+	endsBeforeFirstRun := !q.Bound.IsZero() && !head.Time.After(st.Began) // only a read shows what was visible then
+	if !x.OnlyReads && !endsBeforeFirstRun && !x.seeksStart(seg) {
+		q.Began = st.Beginning
+		if q.Bound.IsZero() {
+			head.At = max(head.At, through)
+		}
+		events = x.follow(ctx, q, head.At)
+	}
+	for e, err := range events {
 		if err != nil {
 			return err
 		}
@@ -144,9 +189,10 @@ func (x *Export) fill(ctx context.Context, seg *segment, head firn.Mark, through
 			seg.through = through
 			return seg.endFile()
 		}
-		if err := x.Progress(&e, head.At); err != nil {
-			return err
+		if e.Fault != nil {
+			return fmt.Errorf("the event at position %d of stream %q could not be upcast: %w; correct the upcaster and export again", e.Position, e.Stream, e.Fault)
 		}
+		x.Progress(&e, head.At)
 		if err := seg.add(&e); err != nil {
 			return err
 		}
@@ -164,7 +210,7 @@ func (x *Export) isFull(seg *segment, next *firn.Event) bool {
 }
 
 // settle proposes the segment's end, and fills the segment again if another run's end holds.
-func (x *Export) settle(ctx context.Context, seg *segment, head firn.Mark) error {
+func (x *Export) settle(ctx context.Context, st *state, seg *segment, head firn.Mark) error {
 	agreed, err := agree(ctx, x.Bucket, fmt.Sprintf("after-%d", seg.after), fmt.Sprintf("%d", seg.through))
 	if err != nil {
 		return err
@@ -175,7 +221,7 @@ func (x *Export) settle(ctx context.Context, seg *segment, head firn.Mark) error
 		return firn.Errorf(firn.ErrInvalid, "%s/%s is corrupt: %.64q is not a position after %d; %s", x.Bucket, ownFolder, agreed, seg.after, startAgain)
 	case through != seg.through:
 		seg.reset(seg.after)
-		return x.fill(ctx, seg, head, through)
+		return x.fill(ctx, st, seg, head, through)
 	}
 	return nil
 }

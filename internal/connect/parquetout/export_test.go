@@ -40,7 +40,7 @@ func (w *world) append(stream string, later time.Duration) {
 }
 
 func (w *world) export(q firn.Query) *Export {
-	return &Export{Bucket: w.bucket, Query: q, Read: w.db.Read, HeadTime: w.now, Progress: func(*firn.Event, firn.Position) error { return nil }}
+	return &Export{Bucket: w.bucket, Query: q, Read: w.db.Read, Subscribe: w.db.Subscribe, HeadTime: w.now, Progress: func(*firn.Event, firn.Position) {}}
 }
 
 // exported returns the names of the files, and the positions in them.
@@ -76,6 +76,48 @@ func TestFurtherRunAddsWhatIsNew(t *testing.T) {
 	}
 	if !slices.Equal(names, want) || !slices.Equal(positions, []int64{1, 2, 3}) || first.Events != 2 || second.Events != 1 || third.Files != 0 || third.Through != 3 {
 		t.Errorf("%v with %v after %+v, %+v and %+v", names, positions, first, second, third)
+	}
+}
+
+func (w *world) change(stream string, life firn.Life) {
+	must(w.db.Change(w.t.Context(), stream, firn.Any, life))
+}
+
+func TestInterruptedFirstRunKeepsItsBeginning(t *testing.T) {
+	w := newWorld(t)
+	for _, stream := range []string{"a-1", "b-1", "c-1", "c-1", "d-1"} {
+		w.append(stream, time.Second)
+	}
+	w.change("b-1", firn.Delete{})
+	w.change("c-1", firn.Truncate{Before: 1})
+	x := w.export(everything)
+	x.Bucket = stepped{w.bucket, func() bool { _, err := loadState(t.Context(), w.bucket); return err != nil }}
+	if _, err := x.Run(t.Context()); !errors.Is(err, errKilled) {
+		t.Fatal(err)
+	}
+	w.change("d-1", firn.Delete{})
+	must(w.export(everything).Run(t.Context()))
+	if _, positions := w.exported(); !slices.Equal(positions, []int64{1, 4, 5}) {
+		t.Errorf("exported %v", positions)
+	}
+}
+
+func TestMissedEventsAreAcceptedOnce(t *testing.T) {
+	w, q := newWorld(t), firn.Query{All: true, Types: []string{"T"}}
+	must(w.export(q).Run(t.Context()))
+	w.append("a-1", time.Second)
+	w.append("b-1", time.Second)
+	w.change("b-1", firn.Truncate{Before: 1})
+	bounded, accepting := w.export(q), w.export(q)
+	bounded.Query.Bound, accepting.Query.AcceptMissed = firn.PositionPoint(1), true
+	must(bounded.Run(t.Context()))
+	if _, err := w.export(q).Run(t.Context()); !errors.Is(err, firn.ErrMissed) {
+		t.Fatal(err)
+	}
+	must(accepting.Run(t.Context()))
+	must(w.export(q).Run(t.Context()))
+	if _, positions := w.exported(); !slices.Equal(positions, []int64{1}) {
+		t.Errorf("exported %v", positions)
 	}
 }
 

@@ -32,6 +32,8 @@ type state struct {
 	Selection string    `json:"selection"`
 	Began     time.Time `json:"began"` // of the store's last event before the first run
 
+	Beginning firn.Beginning `json:"beginning,omitzero"` // of the first run's subscription
+
 	// All selected events up to Through are in files. A slow run may set it back. The next run then
 	// writes the same segments again, under the same names.
 	Through     firn.Position `json:"through"`

@@ -35,7 +35,7 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 	if *e, err = p.decoder.Event(r.Stream, r.Bytes); err != nil {
 		return false, err
 	}
-	e.StoredType, e.TypesBetween, p.shown = r.StoredType, r.TypesBetween, e
+	e.StoredType, e.TypesBetween, e.Fault, p.shown = r.StoredType, r.TypesBetween, r.Fault, e
 	if _, change := describedBy(e.Stream); change {
 		if ok, err := p.showChange(ctx, e); !ok {
 			return false, err
@@ -53,7 +53,10 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 }
 
 func (p *presenter) has(ctx context.Context, e *firn.Event) (bool, error) {
+	listsTypes := len(p.query.Types) > 0 && len(p.query.TypePrefixes) == 0
 	switch {
+	case e.Fault != nil && (listsTypes || p.filter != nil && p.filter.regex == nil && len(p.query.TypePrefixes) > 0):
+		return true, nil // it has its stored type, and the query has selected it by the one that it should have
 	case p.filter != nil:
 		return p.filter.matches(ctx, e)
 	case p.index != nil:
@@ -111,15 +114,17 @@ func (p *presenter) linkTo(e *firn.Event) *firn.Event {
 }
 
 // message returns the loaded event as a ReadResp.
-func (p *presenter) message(ctx context.Context, retries int) (*encoded, error) {
-	switch {
-	case !p.resolveLinks || p.shown.Type != firn.TypeLink:
-		return p.encode(p.shown, nil, retries), nil
-	case p.stored.Type != firn.TypeLink:
-		return p.encode(&p.stored, p.shown, retries), nil
+func (p *presenter) message(ctx context.Context, retries int) (_ *encoded, err error) {
+	e, link := &p.stored, p.shown
+	if !p.resolveLinks || link.Type != firn.TypeLink {
+		e, link = link, nil
+	} else if e.Type == firn.TypeLink {
+		e, err = p.resolve(ctx, e.Data)
 	}
-	target, err := p.resolve(ctx, p.stored.Data)
-	return p.encode(target, p.shown, retries), err
+	if e != nil && e.Fault != nil { // the protocol has no field for it
+		return nil, firn.Errorf(e.Fault.Kind, "revision %d of stream %q could not be upcast: %s; correct the upcaster", e.Revision, e.Stream, e.Fault.Message)
+	}
+	return p.encode(e, link, retries), err
 }
 
 // resolve returns the target of a link, or nil if it is gone or the caller may not

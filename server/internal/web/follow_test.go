@@ -256,6 +256,9 @@ func TestIDsHaveTheBeginning(t *testing.T) {
 	f := follow(t, all, "")
 	f.wants("checkpoint", "", `"at":0`, `"began":"4.`)
 	id := f.next().id
+	if token := "1-" + guardOf(d.node).History().String() + "-4."; !strings.HasPrefix(id, token) {
+		t.Errorf("the id %s is not written like a client's checkpoint", id)
+	}
 	follow(t, all, id).wants("", "3")
 
 	d.send("POST /v1/stream/truncate", `{"stream":"a-3","before":1}`).wants(t, 200)

@@ -53,7 +53,8 @@ export async function readPage(
   signal: AbortSignal,
 ): Promise<Page> {
   const { after, stamp, waits } = from;
-  let start = after === 0 ? { position: await readHead(transport, signal), micros: 0 } : from.start;
+  const isNew = selection.history === undefined;
+  let start = isNew ? { position: await readHead(transport, signal), micros: 0 } : from.start;
   const params = {
     ...selection,
     erasures: true,

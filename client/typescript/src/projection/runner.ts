@@ -125,7 +125,9 @@ export class Runner {
     let set = this.#set ?? (await this.#claim());
     if (!set) return pause(this.#beatMs / 2, this.#signal);
     const page = await this.#read(set);
-    if (page.position > set.position) {
+    // In an empty store the checkpoint stays at 0, so only the history makes the next read resume.
+    const findsHistory = set.position === 0 && page.caughtUp && page.history !== set.history;
+    if (page.position > set.position || findsHistory) {
       const failures = await this.#applier.apply(set, page);
       this.#sets.checkNoLateQuery();
       if (failures > 0) {
@@ -221,6 +223,8 @@ export class Runner {
         cause.message = `projection ${this.#plan.name} has missed events; rebuild it, or set acceptMissed: ${cause.message}`;
       }
       if (!(cause instanceof OtherHistoryError)) throw cause;
+      // An empty set fits any store.
+      if (history && set.position === 0) return this.#read({ ...set, history: noHistory });
       if (set.state === "building") {
         await this.#sets.drop(set); // nobody has read it, so it starts again
         throw new Moved();

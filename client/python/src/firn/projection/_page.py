@@ -64,7 +64,7 @@ def micros_of(time: datetime) -> int:
 def read_page(
     session: Session, params: Json, after: int, stamp: Stamp | None, start: Start, waits: bool
 ) -> Operation[Page]:
-    if after == 0:
+    if params["history"] is None:  # it starts anew
         start = Start((yield from read_head(session)))
     elif after < start.head:
         params = params | {"began": start.began}

@@ -116,7 +116,9 @@ class Runner:
             await self._pause(self._beat_seconds / 2)
             return
         page = await self._read(at)
-        if page.position > at.position:
+        # In an empty store the checkpoint stays at 0, so only the history makes the next read resume.
+        finds_history = at.position == 0 and page.caught_up and page.history != at.history
+        if page.position > at.position or finds_history:
             if failures := await self._applier.apply(at, page):
                 await self._pause(_backoff(failures))
                 self._set = None
@@ -207,6 +209,8 @@ class Runner:
                 error.args = (f"projection {self._name} has missed events; {remedies}: {error}",)
             raise
         except OtherHistoryError as error:
+            if history and at.position == 0:  # an empty set fits any store
+                return await self._read(replace(at, history=NO_HISTORY))
             if at.state == BUILDING:  # nobody has read it, so it starts again
                 await self._sets.drop(at)
                 raise Moved from error
