@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/engine/command"
+	logged "github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/connect/parquetout"
 )
 
@@ -59,7 +59,7 @@ func runExportInto(s *session, q firn.Query, into bucket.Bucket) error {
 	show := s.progress("export, position", func() {})
 	var events uint64
 	export := parquetout.Export{
-		Bucket: into, Query: q, HeadTime: headTime, OnlyReads: status.Version < command.VersionHolds,
+		Bucket: into, Query: q, HeadTime: headTime, OnlyReads: status.Version < logged.VersionHolds,
 		Read: func(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
 			return patience.Timed(ctx, s.timeout+s.timeout/timeoutMargin, q, s.db.Read)
 		},

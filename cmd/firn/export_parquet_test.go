@@ -82,8 +82,13 @@ func TestExportIntoMissesNothingSilently(t *testing.T) {
 	}
 	o.want(exitDone, `"events":0,`, export...)
 	add("a-1", "a-1")
+	single := []string{"export", "a-1", "-o", "parquet", "--into", t.TempDir()}
+	o.want(exitDone, `"events":2,`, single...)
+	add("a-1")
 	o.want(exitDone, "", "delete", "a-1", "--yes")
-	o.want(exitDone, `"events":2,`, export...)
+	o.want(exitDone, `"events":1,`, single...)
+	o.want(exitDone, `"events":0,`, single...)
+	o.want(exitDone, `"events":3,`, export...)
 	add("b-1", "b-1")
 	o.want(exitDone, "", "truncate", "b-1", "--before", "1", "--yes")
 	fails(`missed revision 0 of stream "b-1"`)

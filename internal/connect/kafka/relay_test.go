@@ -179,6 +179,27 @@ func TestEventsArriveInOrder(t *testing.T) {
 	}
 }
 
+func TestHiddenEventsArriveAndFaultsDoNot(t *testing.T) {
+	t.Parallel()
+	db := newStore(t, firn.Group{})
+	_, err := db.Define(t.Context(), firn.UpcasterDefinition, "u", []byte(`{upcaster: u, category: u, steps: [{type: T, from: 1, to: 2, jq: error}]}`), firn.None)
+	must(t, err)
+	appendTo(t, db, "u-1", firn.Draft{Type: "T"})
+	fill(t, db, 2, 3)
+	for stream, life := range map[string]firn.Life{"s-0": firn.Delete{}, "s-1": firn.Truncate{Before: 2}} {
+		_, err := db.Change(t.Context(), stream, firn.Any, life)
+		must(t, err)
+	}
+	_, target := newBrokers(t)
+	relay := newRelay(db, target)
+	must(t, catchUp(t, db, relay.Run))
+	if counts := relay.counts(); !strings.Contains(counts, " 6 sent") {
+		t.Fatal(counts)
+	}
+	wantInOrder(t, target, 2, 3)
+	wantGroup(t, db, 0, 1)
+}
+
 // TestPartitionIsJavas: Kafka's murmur2 of "foobar" is -790332482, and of "abc" 479470107.
 func TestPartitionIsJavas(t *testing.T) {
 	t.Parallel()

@@ -49,12 +49,12 @@ type Result struct {
 
 // Run exports at least the events that exist when it begins.
 func (x *Export) Run(ctx context.Context) (Result, error) {
-	head, err := x.markAt(ctx, x.Query.Bound)
+	head, err := x.markAt(ctx, x.Query, x.Query.Bound)
 	if err != nil {
 		return Result{}, err
 	}
 	st := state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime}
-	for first, err := range x.Subscribe(ctx, firn.Query{All: true, Raw: true, Consistency: x.Query.Consistency}) {
+	for first, err := range x.Subscribe(ctx, x.allStreams()) {
 		if err != nil {
 			return Result{}, err
 		} else if first.Mark != nil {
@@ -86,7 +86,7 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 		if err := x.settle(ctx, &st, seg, head); err != nil {
 			return r, err
 		}
-		end, err := x.markAt(ctx, firn.PositionPoint(seg.through))
+		end, err := x.markAt(ctx, x.allStreams(), firn.PositionPoint(seg.through))
 		if err != nil {
 			return r, err
 		}
@@ -106,12 +106,18 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 	return r, nil
 }
 
+// allStreams returns a query that the delete of a stream cannot fail.
+func (x *Export) allStreams() firn.Query {
+	return firn.Query{All: true, Raw: true, Consistency: x.Query.Consistency}
+}
+
 // markAt returns the store's history, and the position and time up to which the query reads with a bound.
-func (x *Export) markAt(ctx context.Context, bound firn.Point) (mark firn.Mark, _ error) {
-	q := x.Query
+func (x *Export) markAt(ctx context.Context, q firn.Query, bound firn.Point) (mark firn.Mark, _ error) {
 	q.From, q.Bound, q.Mark = firn.EndPoint(), bound, &mark
 	for _, err := range x.Read(ctx, q) {
-		if err != nil {
+		if errors.Is(err, firn.ErrDeleted) && !x.OnlyReads && bound.Kind() != firn.PointRevision {
+			return x.markAt(ctx, x.allStreams(), bound) // the export may lack its last events
+		} else if err != nil {
 			return mark, err
 		}
 	}
@@ -124,7 +130,7 @@ func (x *Export) checkThrough(ctx context.Context, st *state) error {
 	if st.ThroughTime.IsZero() {
 		return nil
 	}
-	q := x.Query.ResumeAfter(firn.Mark{At: st.Through, History: st.History, Time: st.ThroughTime})
+	q := x.allStreams().ResumeAfter(firn.Mark{At: st.Through, History: st.History, Time: st.ThroughTime})
 	q.Bound = firn.PositionPoint(st.Through) // so that it reads nothing
 	for _, err := range x.Read(ctx, q) {
 		if errors.Is(err, firn.ErrOtherHistory) {

@@ -105,15 +105,14 @@ func TestReadFailsAtSelectedFault(t *testing.T) {
 	n := s.name
 	source := strings.ReplaceAll(`{upcaster: @, category: @, steps: [{type: @Old, from: 1, to: 2, renameType: @New, jq: error}]}`, "@", n)
 	must(s.native().Define(s.ctx, firn.UpcasterDefinition, n, []byte(source), firn.None))
-	t.Cleanup(func() { must(s.native().Change(s.ctx, n+"-1", firn.Any, firn.Tombstone{})) }) // others read $all
 	s.write(n+"-1", n+"Good", n+"Old", n+"Good")
 	regex := func(text string) *pb.FilterOptions_Expression { return &pb.FilterOptions_Expression{Regex: text} }
-	s.equal(s.read(whole(n+"-1")), n+"Good0 Unknown")
+	s.equal(s.read(whole(n+"-1")), n+"Good FailedPrecondition")
 	for _, selects := range []*pb.FilterOptions_Expression{prefixes(n + "Old"), prefixes(n + "New"), regex("^" + n + "New$")} {
-		s.equal(s.read(ofTypes(0, selects)), "Unknown")
+		s.equal(s.read(ofTypes(0, selects)), codes.FailedPrecondition)
 	}
 	for _, other := range []*pb.FilterOptions_Expression{prefixes(n + "Good"), regex("^" + n + ".*Good$")} {
-		s.equal(s.read(ofTypes(0, other)), n+"Good0 "+n+"Good2")
+		s.equal(s.read(ofTypes(0, other)), n+"Good "+n+"Good")
 	}
 	s.equal(s.read(all(0, regex("^"+n+".*-2$"))), "")
 }
