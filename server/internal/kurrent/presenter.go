@@ -36,6 +36,12 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 		return false, err
 	}
 	e.StoredType, e.TypesBetween, e.Fault, p.shown = r.StoredType, r.TypesBetween, r.Fault, e
+	if r.Renamed != nil {
+		return p.has(ctx, r.Renamed)
+	}
+	if r.Fault != nil { // nobody knows which type it should have
+		return true, nil
+	}
 	if _, change := describedBy(e.Stream); change {
 		if ok, err := p.showChange(ctx, e); !ok {
 			return false, err
@@ -53,10 +59,7 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 }
 
 func (p *presenter) has(ctx context.Context, e *firn.Event) (bool, error) {
-	listsTypes := len(p.query.Types) > 0 && len(p.query.TypePrefixes) == 0
 	switch {
-	case e.Fault != nil && (listsTypes || p.filter != nil && p.filter.regex == nil && len(p.query.TypePrefixes) > 0):
-		return true, nil // it has its stored type, and the query has selected it by the one that it should have
 	case p.filter != nil:
 		return p.filter.matches(ctx, e)
 	case p.index != nil:

@@ -162,12 +162,11 @@ func (u *Consumer) upcast(ctx context.Context, stored *record.Stored) (wanted bo
 		// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
 		return firn.IsSystem(stored.Stream) || wantsStored(&q, typ, stored), nil
 	}
-	e, err := u.p.decoder.Event(stored.Stream, stored.Bytes)
-	if err != nil || !u.p.sh.upcasters.Rename(&e) {
-		return true, err // nobody knows which type it should have
+	if stored.Renamed == nil {
+		return true, nil
 	}
-	if wanted = q.WantsEvent(&e); wanted && u.filter != nil {
-		return u.filter(ctx, &e)
+	if wanted = q.WantsEvent(stored.Renamed); wanted && u.filter != nil {
+		return u.filter(ctx, stored.Renamed)
 	}
 	return wanted, nil
 }

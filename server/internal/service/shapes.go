@@ -200,5 +200,10 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}
-	return stored, e.Type, nil
+	if typ = e.Type; e.Fault != nil {
+		if renamed := e; p.sh.upcasters.Rename(&renamed) {
+			stored.Renamed = &renamed
+		}
+	}
+	return stored, typ, nil
 }

@@ -82,7 +82,7 @@ func doorTo(t testing.TB, n *server.Node, o web.Options) *door {
 	d := &door{t: t, node: n, store: n.Store()}
 	d.metrics = metrics.New(func() (metrics.Figures, bool) {
 		return metrics.Figures{
-			Role: "voter", Caches: []metrics.Cache{{Name: "blocks"}}, Groups: []metrics.Group{{Name: "mail"}},
+			Role: "voter", Caches: []metrics.Cache{{Name: "blocks"}}, Groups: []metrics.Group{{Name: "mail"}}, Holds: []firn.Hold{{Kind: "group", Name: "mail"}},
 			Views: []firn.View{{Name: "orders", Building: &firn.ViewBuild{}}}, Certificates: []metrics.Certificate{{Name: "node", Days: 3}}, HasIssuers: true,
 			Bucket: &metrics.Bucket{CheckAge: new(time.Minute), LossAge: new(time.Hour)}, Archive: &metrics.Archive{}, BackupAge: new(time.Hour), ScrubAge: new(time.Hour),
 		}, true
