@@ -42,7 +42,7 @@ func TestATenantLeavesAllFiles(t *testing.T) {
 		p.check(err)
 
 		r := firn.EraseRequest{StreamPrefixes: &[]string{"person-", "order-"}, Force: true}
-		if e := p.erase(r); e.StreamCount != 10 || e.Events != 6 || e.Findings != nil {
+		if e := p.erase(r); e.StreamCount != 10 || e.Events != 6 || len(e.Findings) != 1 || e.Findings[0].Kind != firn.FindingDelivered {
 			t.Errorf("%+v", e)
 		}
 		if info, err := p.db.Stream(ctx, "order-1", firn.Point{}); err != nil || info.Metadata != nil {
