@@ -30,10 +30,10 @@ func newRedeliverCommand(c *console) *cobra.Command {
 		Use:   "redeliver NAME",
 		Short: "Deliver selected events again, handled or not",
 		Long: fmt.Sprintf(`Deliver selected events again, whether or not the group has handled them. They are marked
-as replays. An event must match the group's filter and all the flags that you give.
+as replays. An event must be visible, and match the group's filter and all your flags.
 
 The command counts the events first, and asks unless you pass --yes. It takes at most %d
-events at a time; for more, use firn group rewind.
+events at a time; for more, or for hidden events, use firn group rewind.
 
 See firn docs guides/stuck-processes.`, firn.RedeliveryMax),
 		Example: `  firn group redeliver billing --stream order-42

@@ -48,7 +48,7 @@ func TestGroupShowListsUnsettledEvents(t *testing.T) {
 			"retrying order-2 Paid 1 no mail for order-2", "retrying order-3 Paid 1 no mail for order-3", "retrying order-4 Paid 1 no mail for order-4")
 
 		o.want(exitDone, "", "erase", "--stream", "order-2", "--yes")
-		o.want(exitDone, "", "delete", "order-3", "--yes")
+		o.want(exitDone, "", "truncate", "order-3", "--before", "1", "--yes")
 		if r := o.run("", "group", "show", "mail"); regexp.MustCompile(`no mail for order-[23]`).MatchString(r.out) {
 			t.Errorf("an error may quote an event that is gone: %s", r.out)
 		}

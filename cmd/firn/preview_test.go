@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/wire"
 	"github.com/firndb/firn/snapshot"
 )
@@ -78,7 +79,7 @@ func TestPreviewKnowsSnapshots(t *testing.T) {
 func TestPreviewCountsParkedEvents(t *testing.T) {
 	t.Parallel()
 	o, db := startCounting(t)
-	o.want(exitDone, "starts with 10 stored events", "group", "create", "g", "--category", "a")
+	o.want(exitDone, "starts with 10 stored events", "group", "create", "g", "--category", "a", "--hidden", "skip")
 	consumer, err := db.Consume(t.Context(), "g", 1)
 	if err != nil {
 		t.Fatal(err)
@@ -103,6 +104,41 @@ func TestPreviewCountsParkedEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.want(exitDone, " 3 events that it has yet to handle", "truncate", "a-1", "--before", "5", "--dry-run")
+}
+
+func TestPreviewsCountHeldEvents(t *testing.T) {
+	t.Parallel()
+	o, db := startCounting(t)
+	o.want(exitDone, "", words("group create g --category a")...)
+	o.want(exitDone, "", words("delete a-1")...)
+	testenv.Await(t, "the held events to be counted", func() bool {
+		info, err := db.GroupInfo(t.Context(), "g")
+		return err == nil && info.Held != nil && info.Held.Since.Before(time.Now().Add(-time.Second))
+	})
+	const loses = "it loses up to 10 hidden events"
+	apply := func(settings string) string { return "apply " + file(t, "{group: g, category: a, "+settings+"}") }
+	for line, want := range map[string]string{
+		"group rewind g --to end":      "it skips up to 10 events",
+		"group rewind g --to @5":       "it skips up to 4 events",
+		"delete a-1 --tombstone":       loses,
+		"group update g --hidden skip": loses,
+		"group update g --hold 1s":     "restores the settings, but no lost events",
+		"group update g --types D":     loses,
+		"group delete g":               loses,
+		apply("hidden: skip"):          loses,
+		apply("hold: 1s"):              loses,
+		apply("types: [D]"):            loses,
+		"group update g --hold 1d":     "",
+		"group update g --lease 1h":    "",
+		apply("hold: 1d"):              "",
+	} {
+		r := o.run("", words(line+" --dry-run")...)
+		said := r.out + r.err
+		isHarmful := strings.Contains(said, `"harmful":true`) || strings.Contains(said, "warning: group g")
+		if !strings.Contains(said, want) || isHarmful != (want != "") {
+			t.Errorf("%s says %s; want %q", line, said, want)
+		}
+	}
 }
 
 // TestUndo runs the command that each change prints. A dry run before it must change nothing.

@@ -21,8 +21,13 @@ func newTruncateCommand(c *console) *cobra.Command {
 	var o truncateOptions
 	cmd := &cobra.Command{
 		Use:   "truncate STREAM --before N",
-		Short: "Remove a stream's events before a revision, from every point in time",
-		Args:  cmdline.Args("STREAM"),
+		Short: "Remove a stream's events before a revision",
+		Long: `Remove a stream's events before a revision. Reads do not return them, as of any point
+in time. A consumer group that existed before still gets them until a scavenge, also
+after a rewind. To end that, tombstone or erase the stream.
+
+See firn docs guides/retention.`,
+		Args: cmdline.Args("STREAM"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.stream = words[0]
 			if !cmd.Flags().Changed("before") {

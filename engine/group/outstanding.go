@@ -25,12 +25,19 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 	if err != nil {
 		return nil, err
 	}
+	notOwed, err := c.reader.hidden(events)
+	if err != nil {
+		return nil, err
+	}
 	all := make([]firn.EventStatus, len(found))
 	unhandled := map[firn.Position]*firn.EventStatus{}
 	for i := range found {
 		all[i] = found[i].status()
 		if hidden[i] {
 			all[i].LastError = ""
+		}
+		if notOwed[i] && all[i].Failures == 0 {
+			all[i].State = firn.DeliveryPassed
 		}
 		if all[i].State.Unhandled() {
 			unhandled[all[i].Position] = &all[i]

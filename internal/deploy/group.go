@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/tagjson"
@@ -148,6 +149,7 @@ func storedSettings(source []byte) (fields map[string]any) {
 
 // checkGroup says what a change means for the group's consumers.
 func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
+	keepsFilter := c.Action != Create && c.Action != Delete && filterText(&c.group) == filterText(&c.before.group)
 	switch {
 	case c.Action == Create && (c.group.From.IsZero() || c.group.From.Kind() == firn.PointStart):
 		if p.state.head > 0 && mayHaveBacklog(ctx, store, &c.group) {
@@ -155,7 +157,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 			p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Text: text})
 		}
 		return nil
-	case c.Action == Create, c.Action != Delete && filterText(&c.group) == filterText(&c.before.group):
+	case c.Action == Create, keepsFilter && !holdsLess(&c.group, &c.before.group):
 		return nil
 	}
 	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true}
@@ -168,15 +170,18 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	case c.Action == Delete && isHidden:
 		f.Text = "its progress is permanently deleted"
 	case c.Action == Delete:
-		f = deletedGroup(&info)
+		f, next = deletedGroup(&info), nil
 		f.Harmful = f.Total > 0 // else only what was asked for is lost
-	case isHidden && !includes(next, &c.before.group):
-		f.Kind, f.Text = dryrun.Unchecked, "the new filter may drop unhandled events, and this user may not see whether there are any"
+	case isHidden && (!includes(next, &c.before.group) || holdsLess(next, &c.before.group)):
+		f.Kind, f.Text = dryrun.Unchecked, "the change may drop unhandled events, and this user may not see whether there are any"
 	default:
 		info.Group = c.before.group
 		f = FilterEffect(&info, next)
 	}
-	p.Findings = append(p.Findings, f)
+	if !keepsFilter || f.Harmful {
+		p.Findings = append(p.Findings, f)
+	}
+	p.Findings = append(p.Findings, heldLoss(&info, next, time.Now().Add(p.options.ClockAhead))...)
 	if c.Action != Delete && !includesStreams(&c.before.group, &c.group) {
 		p.note("the %s follows additional streams; consumers need the consume permission on all of them", c.Item)
 	}
@@ -196,6 +201,29 @@ func deletedGroup(info *firn.GroupInfo) dryrun.Finding {
 		Kind: dryrun.Progress, Subject: "group " + info.Group.Name, Harmful: true,
 		Total: info.Lag + info.WaitingEvents + info.Parked, Text: "its progress is permanently deleted, with " + backlog(info),
 	}
+}
+
+func holdsLess(g, other *firn.Group) bool { return group.HoldOf(g) < group.HoldOf(other) }
+
+// heldLoss returns a finding if a group gives up events that it holds. next is nil if the group is deleted.
+func heldLoss(info *firn.GroupInfo, next *firn.Group, now time.Time) []dryrun.Finding {
+	if info.Held == nil {
+		return nil
+	}
+	if next != nil && includes(next, &info.Group) {
+		if lasts := !next.SkipHidden && info.Held.Since.Add(group.HoldOf(next)).After(now); lasts || !holdsLess(next, &info.Group) {
+			return nil
+		}
+	}
+	return []dryrun.Finding{lostHidden(info.Group.Name, info.Held.Events, false)}
+}
+
+func lostHidden(name string, events uint64, orMore bool) dryrun.Finding {
+	text := "up to " + dryrun.Count(events, "hidden event") + " that it has yet to handle"
+	if orMore {
+		text = strings.TrimPrefix(text, "up to ") + ", or more"
+	}
+	return dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + name, Harmful: true, Changed: events, Text: "it loses " + text}
 }
 
 // FilterEffect says what another filter means for a group's events.

@@ -36,6 +36,7 @@ type PreviewStore interface {
 
 	Stream(ctx context.Context, name string, at firn.Point) (firn.StreamInfo, error)
 	Rewind(ctx context.Context, name string, to firn.Point, dryRun bool) (firn.Rewound, error)
+	Outstanding(ctx context.Context, q firn.OutstandingQuery) (firn.Outstanding, error)
 }
 
 // Previewer plans single changes. It changes nothing, and never fails: an effect that it cannot

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/tagjson"
@@ -81,7 +82,11 @@ func (v *Previewer) UpdateGroup(ctx context.Context, info *firn.GroupInfo, next 
 	p.add(f)
 	if !bytes.Equal(groupText(&info.Group), groupText(&next)) {
 		v.noteManagedGroup(ctx, p, next.Name)
-		p.Undo = undoGroupUpdate(&info.Group, &next)
+		p.Undo = toUndo + undoGroupUpdate(&info.Group, &next)
+	}
+	if lost := heldLoss(info, &next, v.Now); lost != nil {
+		p.add(lost...)
+		p.Undo = cannotUndo + "; this restores the settings, but no lost events: " + undoGroupUpdate(&info.Group, &next)
 	}
 	if !includes(&next, &info.Group) {
 		p.note("the old filter gets the skipped events only after: %s", rewindCommand(next.Name, info.Passed))
@@ -93,6 +98,7 @@ func (v *Previewer) UpdateGroup(ctx context.Context, info *firn.GroupInfo, next 
 func (v *Previewer) DeleteGroup(ctx context.Context, info *firn.GroupInfo) *Preview {
 	g, p := &info.Group, &Preview{}
 	p.add(deletedGroup(info))
+	p.add(heldLoss(info, nil, v.Now)...)
 	v.noteManagedGroup(ctx, p, g.Name)
 	flags := []string{"--all"}
 	switch {
@@ -104,7 +110,7 @@ func (v *Previewer) DeleteGroup(ctx context.Context, info *firn.GroupInfo) *Prev
 	defaults, _ := v.Parsers.Group(firn.Group{Name: g.Name, All: true}) // without them, every setting is written
 	settings, _ := flagsBackTo(g, &defaults)
 	flags = slices.Concat(flags, settings, []string{"--from", fmt.Sprintf("@%d", info.Passed+1)})
-	p.Undo = cannotUndo + "; this continues from its position, without parked events and those that wait for them: " + commandLine("group create", []string{g.Name}, flags...)
+	p.Undo = cannotUndo + "; this continues from its position, without hidden or parked events and those that wait for them: " + commandLine("group create", []string{g.Name}, flags...)
 	return p
 }
 
@@ -118,10 +124,10 @@ func (v *Previewer) noteManagedGroup(ctx context.Context, p *Preview, name strin
 
 func undoGroupUpdate(before, next *firn.Group) string {
 	if flags, ok := flagsBackTo(before, next); ok {
-		return toUndo + commandLine("group update", []string{before.Name}, flags...)
+		return commandLine("group update", []string{before.Name}, flags...)
 	}
 	file := "{" + strings.ReplaceAll(strings.TrimSpace(string(groupText(before))), "\n", ", ") + "}"
-	return toUndo + `printf %s ` + shell.Quote(file) + " | firn apply /dev/stdin"
+	return `printf %s ` + shell.Quote(file) + " | firn apply /dev/stdin"
 }
 
 // flagsBackTo returns the flags for the settings in which a group differs from another. It reports
@@ -150,11 +156,9 @@ func groupFlags(g *firn.Group) [][]string {
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}
 	}
-	hidden := []string{"--hidden", "deliver", "--hold", "7d"}
+	hidden := []string{"--hidden", "deliver", "--hold", times.FormatSpan(group.HoldOf(g))}
 	if g.SkipHidden {
 		hidden = []string{"--hidden", "skip"}
-	} else if g.Hold > 0 {
-		hidden[3] = times.FormatSpan(g.Hold)
 	}
 	return [][]string{
 		typeFlags("--types", g.Types), query, flagForEach("--type-prefix", g.TypePrefixes), flagForEach("--stream-prefix", g.StreamPrefixes),

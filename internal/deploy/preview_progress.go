@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,12 +51,12 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 		}
 		p.Undo = UndoRewind(group, r)
 		f.Changed, f.Text = r.Redelivered, "it delivers "+dryrun.Count(r.Redelivered, "event")+" again"
-		info, err := v.Store.GroupInfo(ctx, group)
+		info, err := ExactGroupInfo(ctx, v.Store, group)
 		if err != nil {
 			return err
 		}
 		if r.To > r.From {
-			if err := v.countSkipped(ctx, &f, info.Group, r); err != nil {
+			if err := v.countSkipped(ctx, &f, &info, r); err != nil {
 				return err
 			}
 		}
@@ -72,12 +73,18 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 	return p
 }
 
-func (v *Previewer) countSkipped(ctx context.Context, f *dryrun.Finding, g firn.Group, r firn.Rewound) (err error) {
+func (v *Previewer) countSkipped(ctx context.Context, f *dryrun.Finding, info *firn.GroupInfo, r firn.Rewound) (err error) {
+	g, most := info.Group, info.Lag // the lag includes the held events, which no read finds
 	g.From = firn.PositionPoint(r.From + 1)
 	f.Changed, err = countBacklog(ctx, v.Store, &g, firn.PositionPoint(r.To), backlogCounted)
 	f.Text = "it skips " + dryrun.Count(f.Changed, "event")
+	if r.To < info.Head {
+		most = min(most, uint64(r.To-r.From), f.Changed+cmp.Or(info.Held, &firn.Hold{}).Events)
+	}
 	if f.Changed == backlogCounted {
 		f.Text += ", or more"
+	} else if most > f.Changed {
+		f.Changed, f.Text = most, "it skips up to "+dryrun.Count(most, "event")
 	}
 	if r.Redelivered > 0 { // those after a retry
 		f.Changed, f.Text = f.Changed+r.Redelivered, f.Text+", and delivers "+dryrun.Count(r.Redelivered, "event")+" again"

@@ -3,6 +3,7 @@ package deploy
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
@@ -27,7 +28,22 @@ func (v *Previewer) Delete(ctx context.Context, s *firn.StreamInfo, life firn.Li
 		p.note("an undo appends the events again, so consumers get them again")
 	}
 	v.hideBefore(ctx, p, s, life, s.Revision+1)
+	if hasHidden := s.Events <= uint64(s.Revision); hasHidden && life == (firn.Tombstone{}) {
+		v.step(ctx, p, "groups", func(ctx context.Context) error { return v.findHeld(ctx, p, s.Name) })
+	}
 	return p
+}
+
+// findHeld finds the groups that have yet to handle hidden events of a stream.
+func (v *Previewer) findHeld(ctx context.Context, p *Preview, stream string) error {
+	found, err := v.Store.Outstanding(ctx, firn.OutstandingQuery{Stream: stream})
+	for _, g := range found.Groups {
+		listed := len(g.Events)
+		if held := len(slices.DeleteFunc(g.Events, func(e firn.EventStatus) bool { return e.Type != "" })); held > 0 {
+			p.add(lostHidden(g.Group, uint64(held), g.More && held == listed))
+		}
+	}
+	return err
 }
 
 // UndoDelete says how to get back the events that a stream had at a position. They need new ids,

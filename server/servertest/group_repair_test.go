@@ -85,6 +85,9 @@ func TestOutstandingShowsWhatTheCallerMaySee(t *testing.T) {
 	wantOutstanding(t, boss, firn.OutstandingQuery{Stream: "pay-1", From: 2, Count: 9}, "audit: TimedOut passed saga: TimedOut handled")
 	wantOutstanding(t, boss, firn.OutstandingQuery{Stream: "pay-2", Count: 9}, "audit: saga: other")
 	succeeds(boss.Change(ctx, "pay-1", firn.Any, firn.Delete{}))(t)
+	wantOutstanding(t, boss, q, "audit: saga: parked no bank waiting")
+	wantOutstanding(t, ann, firn.OutstandingQuery{Stream: "pay-1", From: 1, Count: 9}, "saga: waiting restricted")
+	succeeds(boss.UpdateGroup(ctx, firn.Group{Name: "saga", Category: "pay", SkipHidden: true}))(t)
 	wantOutstanding(t, boss, q, "audit: saga: parked")
 
 	succeeds(boss.Change(ctx, firn.CategoriesStream, firn.Any, firn.Limits{Category: "pay", MaxCount: 1}))(t)

@@ -95,15 +95,13 @@ func (d delivery) Repairs() []repair {
 	switch {
 	case !d.MayConsume:
 		return nil
-	case d.State == firn.DeliveryParked && isHidden:
-		return []repair{{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "position": d.Position})}}
-	case isHidden, d.State == firn.DeliveryPending, d.State == firn.DeliveryInFlight, d.waitsForRetry():
-		return nil
 	case d.State == firn.DeliveryParked:
 		return []repair{
 			{Label: "Replay…", Link: link("parked", target, params{"do": "replay", "position": d.Position}), Primary: true},
 			{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "position": d.Position})},
 		}
+	case isHidden, d.State == firn.DeliveryPending, d.State == firn.DeliveryInFlight, d.waitsForRetry():
+		return nil
 	case d.State.Unhandled():
 		return []repair{{Label: "Deliver now…", Link: redeliver}}
 	}

@@ -75,7 +75,12 @@ func testOutstandingWithoutEvents(u user) {
 
 	address := u.stick("gone")
 	u.must(u.db.Change(u.Context(), "gone-0", firn.Any, firn.Delete{}))
-	u.get(address).has("This stream is deleted").follow("Drop…").submit().has("Dropped 1 event", "This stream is deleted")
+	u.get(address).has("This stream is deleted", "A hidden event waiting").follow("Drop…").submit().has("Dropped 1 event", "This stream is deleted")
+
+	address = u.stick("held")
+	u.must(u.db.Change(u.Context(), "held-0", firn.Any, firn.Delete{}))
+	u.get(address).follow("Replay…").submit().has("Replayed 1 event")
+	u.acknowledge("held", "Noted", "TimedOut")
 }
 
 func testOutstandingUnchecked(u user) {

@@ -111,11 +111,20 @@ func (r *streamReport) group(ctx context.Context, g *firn.Group) (out firn.Strea
 		Group: g.Name, Paused: g.Paused, Consumers: uint32(len(c.Consumers())),
 		MayConsume: requireStreams(r.who.Account, firn.RightConsume, "", g) == nil,
 	}
-	events := r.asked
-	if r.query.Count == 0 {
+	events, from, count := r.asked, uint64(r.query.From), r.query.Count
+	// A stream's hidden events are its oldest, so those of the range come before the visible ones.
+	hidden := min(count, r.length-min(from, r.length))
+	if len(r.asked) > 0 {
+		hidden = r.asked[0].Revision - from
+	}
+	if count == 0 || hidden > 0 {
 		if events, out.More, err = c.Unhandled(ctx, r.query.Stream, r.length); err != nil {
 			return out, err
 		}
+	}
+	if hidden > 0 {
+		out.More = out.More && (len(events) == 0 || events[len(events)-1].Revision+1 < from+hidden)
+		events = append(slices.DeleteFunc(events, func(e engine.Place) bool { return e.Revision < from || e.Revision >= from+hidden }), r.asked...)
 	}
 	for _, e := range events {
 		if r.events[e.Revision] != nil {
@@ -145,11 +154,12 @@ func (r *streamReport) describe(ctx context.Context, g *firn.Group, statuses []f
 	for _, status := range statuses {
 		e := r.events[uint64(status.Revision)]
 		isSelected := e != nil && r.sh.selects(g, e)
-		isAsked := r.query.Count > 0 || status.State.Unhandled()
-		if concernsGroup := isSelected || status.Failures > 0; !isAsked || !concernsGroup {
+		isHidden := e == nil // then the group's own search has found it, and its id and type are withheld
+		isAsked := r.query.Count > 0 && !isHidden || status.State.Unhandled()
+		if concernsGroup := isSelected || isHidden || status.Failures > 0; !isAsked || !concernsGroup {
 			continue
 		}
-		if e != nil {
+		if !isHidden {
 			status.ID, status.Type = e.ID, e.Type
 		}
 		wasOffered := isSelected && past.alwaysSelected(e) && e.Position > missedBefore
