@@ -210,20 +210,16 @@ func heldLoss(info *firn.GroupInfo, next *firn.Group, now time.Time) []dryrun.Fi
 	if info.Held == nil {
 		return nil
 	}
-	if next != nil && includes(next, &info.Group) {
-		if lasts := !next.SkipHidden && info.Held.Since.Add(group.HoldOf(next)).After(now); lasts || !holdsLess(next, &info.Group) {
-			return nil
-		}
+	endsEarly := next == nil || next.SkipHidden || holdsLess(next, &info.Group) && info.Held.Since.Add(group.HoldOf(next)).Before(now)
+	if !endsEarly && includes(next, &info.Group) {
+		return nil
 	}
 	return []dryrun.Finding{lostHidden(info.Group.Name, info.Held.Events, false)}
 }
 
-func lostHidden(name string, events uint64, orMore bool) dryrun.Finding {
-	text := "up to " + dryrun.Count(events, "hidden event") + " that it has yet to handle"
-	if orMore {
-		text = strings.TrimPrefix(text, "up to ") + ", or more"
-	}
-	return dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + name, Harmful: true, Changed: events, Text: "it loses " + text}
+func lostHidden(name string, events uint64, sampled bool) dryrun.Finding {
+	text := "it loses up to " + dryrun.Count(events, "hidden event") + " that it has yet to handle"
+	return dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + name, Harmful: true, Changed: events, Sampled: sampled, Text: text}
 }
 
 // FilterEffect says what another filter means for a group's events.

@@ -38,9 +38,8 @@ func (v *Previewer) Delete(ctx context.Context, s *firn.StreamInfo, life firn.Li
 func (v *Previewer) findHeld(ctx context.Context, p *Preview, stream string) error {
 	found, err := v.Store.Outstanding(ctx, firn.OutstandingQuery{Stream: stream})
 	for _, g := range found.Groups {
-		listed := len(g.Events)
 		if held := len(slices.DeleteFunc(g.Events, func(e firn.EventStatus) bool { return e.Type != "" })); held > 0 {
-			p.add(lostHidden(g.Group, uint64(held), g.More && held == listed))
+			p.add(lostHidden(g.Group, uint64(held), g.More && held == len(g.Events)))
 		}
 	}
 	return err

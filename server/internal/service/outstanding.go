@@ -152,14 +152,13 @@ func (r *streamReport) describe(ctx context.Context, g *firn.Group, statuses []f
 		return nil, err
 	}
 	for _, status := range statuses {
-		e := r.events[uint64(status.Revision)]
+		e := r.events[uint64(status.Revision)] // nil: it is hidden, and the group's own search has found it
 		isSelected := e != nil && r.sh.selects(g, e)
-		isHidden := e == nil // then the group's own search has found it, and its id and type are withheld
-		isAsked := r.query.Count > 0 && !isHidden || status.State.Unhandled()
-		if concernsGroup := isSelected || isHidden || status.Failures > 0; !isAsked || !concernsGroup {
+		isAsked := r.query.Count > 0 && e != nil || status.State.Unhandled()
+		if concernsGroup := isSelected || e == nil || status.Failures > 0; !isAsked || !concernsGroup {
 			continue
 		}
-		if !isHidden {
+		if e != nil {
 			status.ID, status.Type = e.ID, e.Type
 		}
 		wasOffered := isSelected && past.alwaysSelected(e) && e.Position > missedBefore
