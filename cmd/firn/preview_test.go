@@ -110,7 +110,7 @@ func TestPreviewsCountHeldEvents(t *testing.T) {
 	t.Parallel()
 	o, db := startCounting(t)
 	o.want(exitDone, "", words("group create g --category a")...)
-	o.want(exitDone, "", words("delete a-1")...)
+	o.want(exitDone, "", words("truncate a-1 --before 10 --yes")...)
 	testenv.Await(t, "the held events to be counted", func() bool {
 		info, err := db.GroupInfo(t.Context(), "g")
 		return err == nil && info.Held != nil && info.Held.Since.Before(time.Now().Add(-time.Second))
