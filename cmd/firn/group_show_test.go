@@ -73,7 +73,10 @@ func TestGroupShowNamesThePace(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = consumer.Close() })
-	for range consumer.Deliveries(ctx) {
+	for _, err := range consumer.Deliveries(ctx) {
+		if err != nil {
+			t.Fatal(err)
+		}
 		o.want(exitDone, "events wait for their turn, because the group delivers at most 1/h", "group", "show", "mail")
 		break
 	}

@@ -159,7 +159,7 @@ func TestStatusOfEveryKind(t *testing.T) {
 	for _, kind := range firn.Kinds() {
 		status := statusOf(firn.Errorf(kind, "x"))
 		_, listed := statusOfKind[kind]
-		other := slices.Contains([]firn.Kind{firn.ErrInternal, firn.ErrOtherHistory, firn.ErrUnsupported, firn.ErrStale, firn.ErrProgram, firn.ErrIncomplete}, kind)
+		other := slices.Contains([]firn.Kind{firn.ErrInternal, firn.ErrOtherHistory, firn.ErrUnsupported, firn.ErrStale, firn.ErrProgram, firn.ErrIncomplete, firn.ErrMissed}, kind)
 		if listed == other || other != (status == exitOther) {
 			t.Errorf("%v gives exit %d", kind, status)
 		}
