@@ -31,11 +31,11 @@ func TestMemorySubscribe(t *testing.T) {
 			add(t, store, "cart-1", firn.Any, 4)
 			add(t, store, "order-2", firn.Any, 5)
 		}
-		if len(told) == 4 {
+		if len(told) == 5 {
 			break
 		}
 	}
-	want := []string{"2", "life 4 order-1", "caught-up 4 ", "6"}
+	want := []string{"checkpoint 0 ", "2", "life 4 order-1", "caught-up 4 ", "6"}
 	if !slices.Equal(told, want) {
 		t.Errorf("the subscriber was told %q, want %q", told, want)
 	}
