@@ -42,7 +42,16 @@ type Options struct {
 	After firn.Position // holders may leave out the events up to here; 0 for a scavenge
 
 	Counts bool // no scavenge follows, so the events of holds that have expired are still held
+
+	IsLarge func() // is called once the survey has taken more than a few milliseconds of work; may be nil
 }
+
+// The work of a survey is counted in events that it looks at, which does not depend on the load.
+const (
+	workLarge     = 20_000
+	workPerHolder = 100
+	workPerBatch  = 10
+)
 
 // Survey is what a scavenge must know about holds.
 type Survey struct {
@@ -73,8 +82,15 @@ func Take(ctx context.Context, e *engine.Engine, o Options, holders func() ([]Ho
 	if err != nil {
 		return Survey{}, err
 	}
+	work := 0
+	worked := func(events int) {
+		if work += events; work > workLarge && o.IsLarge != nil {
+			o.IsLarge()
+		}
+	}
 	for _, h := range all {
-		s, err := search(ctx, e, sight, &h, &o, b)
+		worked(workPerHolder)
+		s, err := search(ctx, e, sight, &h, &o, b, worked)
 		if err != nil {
 			return Survey{}, err
 		}

@@ -20,6 +20,7 @@ type Search struct {
 	engine *engine.Engine
 	sight  engine.Sight
 	bound  *bound
+	worked func(events int)
 
 	owed    command.Cutoff // what was hidden by then is not held
 	expired command.Cutoff // what was hidden by then is lost
@@ -36,9 +37,9 @@ type Event struct {
 }
 
 // search adds a holder's events to a bound.
-func search(ctx context.Context, e *engine.Engine, sight engine.Sight, h *Holder, o *Options, b *bound) (s *Search, err error) {
+func search(ctx context.Context, e *engine.Engine, sight engine.Sight, h *Holder, o *Options, b *bound, worked func(events int)) (s *Search, err error) {
 	s = &Search{
-		Head: sight.Head(), After: o.After, engine: e, sight: sight, bound: b, why: "after a hold of " + times.FormatEvery(h.Keep),
+		Head: sight.Head(), After: o.After, engine: e, sight: sight, bound: b, worked: worked, why: "after a hold of " + times.FormatEvery(h.Keep),
 		hold: firn.Hold{Kind: h.Kind, Name: h.Name, Since: o.Ages.UTC().Truncate(time.Second)},
 	}
 	if s.owed, err = e.OwedAfter(h.Created); err != nil {
@@ -76,6 +77,7 @@ func (s *Search) Now() time.Time { return s.sight.Now() }
 
 // Hidden returns those of some events that the scavenge may remove.
 func (s *Search) Hidden(events []Event) ([]Event, error) {
+	s.worked(workPerBatch + len(events))
 	hidden, _, err := s.splitAt(events, s.bound.Cutoff)
 	return hidden, err
 }

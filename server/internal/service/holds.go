@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,16 +23,16 @@ type holds struct {
 	service *Service
 	replica *Replica
 	groups  *coordinators
-	asks    chan chan struct{} // each is closed when a new survey is known
+	asked   chan struct{} // wakes the task
 
-	last   atomic.Pointer[[]firn.Hold]
-	isSlow atomic.Bool
+	last    atomic.Pointer[[]firn.Hold]
+	next    atomic.Pointer[chan struct{}] // is closed when the next survey that begins has ended
+	isLarge atomic.Bool                   // the last survey was, so nobody waits for the next
 }
 
 const (
-	surveyCheap    = 20 * time.Millisecond  // such a survey needs no rest
-	surveyRest     = 100                    // times as long as another has taken
-	surveyPatience = 200 * time.Millisecond // of those who ask
+	surveyRest     = 100             // times as long as a large survey has taken
+	surveyPatience = 2 * time.Second // of those who wait for a small one
 
 	// While a disk is near its reserve, a hold ends that takes one in so many of its free bytes. Ending a
 	// smaller one would stop a group for nothing.
@@ -39,7 +40,8 @@ const (
 )
 
 func newHolds(groups *coordinators) *holds {
-	h := &holds{service: groups.service, replica: groups.replica, groups: groups, asks: make(chan chan struct{}, 1)}
+	h := &holds{service: groups.service, replica: groups.replica, groups: groups, asked: make(chan struct{}, 1)}
+	h.next.Store(new(make(chan struct{})))
 	h.last.Store(new([]firn.Hold))
 	return h
 }
@@ -52,21 +54,24 @@ func (h *holds) task() task.Task {
 
 func (h *holds) step(ctx context.Context) (task.Next, error) {
 	select {
-	case known := <-h.asks:
-		defer close(known)
+	case <-h.asked:
 	case <-ctx.Done():
 		return task.Skip(0), nil
 	}
-	began := time.Now()
-	// Expired holds count too, because their events stay until a scavenge.
-	survey, err := h.survey(ctx, hold.Options{Ages: h.service.options.Now(), After: h.replica.Engine.DroppedThrough(), Counts: true})
+	waiting, began, isLarge := *h.next.Swap(new(make(chan struct{}))), time.Now(), false
+	answer := sync.OnceFunc(func() { close(waiting) })
+	defer answer()
+	survey, err := h.survey(ctx, hold.Options{Ages: h.service.options.Now(), After: h.replica.Engine.DroppedThrough(), Counts: true, IsLarge: func() {
+		isLarge = true
+		h.isLarge.Store(true)
+		answer()
+	}})
 	if err != nil {
 		return task.After(time.Second), err
 	}
 	h.last.Store(&survey.Holds)
-	cost := time.Since(began)
-	if h.isSlow.Store(cost > surveyCheap); cost > surveyCheap {
-		return task.After(surveyRest * cost), nil
+	if h.isLarge.Store(isLarge); isLarge {
+		return task.After(surveyRest * time.Since(began)), nil
 	}
 	return task.After(0), nil
 }
@@ -77,19 +82,17 @@ func (s *Service) Holds(ctx context.Context) []firn.Hold {
 	if b == nil || !b.replica.Engine.MayHide() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, surveyPatience)
-	defer cancel()
-	known := make(chan struct{})
+	counted := *b.holds.next.Load()
 	select {
-	case b.holds.asks <- known:
-		if b.holds.isSlow.Load() {
-			break
-		}
+	case b.holds.asked <- struct{}{}:
+	default:
+	}
+	if !b.holds.isLarge.Load() {
 		select {
-		case <-known:
+		case <-counted:
+		case <-time.After(surveyPatience):
 		case <-ctx.Done():
 		}
-	default:
 	}
 	return *b.holds.last.Load()
 }
