@@ -38,7 +38,7 @@ func TestDestructiveCommandsAsk(t *testing.T) {
 	t.Parallel()
 	o, db := startCounting(t)
 	for _, line := range []string{
-		"group create idle --category a", "group create g --category a --max-attempts 1", "consume g --until-caught-up --exec false",
+		"group create idle --category a --hidden skip", "group create g --category a --max-attempts 1 --hidden skip", "consume g --until-caught-up --exec false",
 		"schedule create k/1 --due 3d --stream a-2 --type C", "schedule create k/2 --due 3d --stream a-2 --type C",
 	} {
 		t.Log(o.run("", words(line)...).story())
