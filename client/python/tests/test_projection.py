@@ -701,20 +701,20 @@ def test_a_setup_that_fails_leaves_nothing(bench: Bench, name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("step", "cause"),
+    ("step", "error", "cause"),
     [
-        ({"jq": "{n: (.n|tonumber)}"}, "ProgramError"),
-        ({"jq": ".", "renameType": "Tallied"}, "declare a handler for Tallied"),
+        ({"jq": "{n: (.n|tonumber)}"}, firn.ProgramError, "could not be upcast"),
+        ({"jq": ".", "renameType": "Tallied"}, HandlerError, "declare a handler for Tallied"),
     ],
 )
 def test_an_event_that_no_handler_can_take_is_not_skipped(
-    bench: Bench, db: Firn, name: str, step: dict[str, str], cause: str
+    bench: Bench, db: Firn, name: str, step: dict[str, str], error: type[Exception], cause: str
 ) -> None:
     db.append(NewEvent(f"{name}-a", "Counted", {"n": "x"}))
     steps = [{"type": "Counted", "from": 1, "to": 2} | step]
     upcaster = {"upcaster": name, "category": name, "steps": steps}
     db.declare_upcaster(name, upcaster, accept=f"events:category/{name}")
-    with pytest.raises(HandlerError, match=cause):
+    with pytest.raises(error, match=cause):
         bench.db.project(counting(bench, name, attempts=1), bench.database)
 
 

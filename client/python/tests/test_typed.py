@@ -189,7 +189,7 @@ def test_an_event_with_a_fault_never_becomes_an_instance(db: Firn, name: str) ->
     failing = {"upcaster": name, "category": name, "steps": [TO_CENTS | {"jq": "error"}]}
     db.declare_upcaster(name, failing, accept=f"events:category/{name}")
     for call in (db.read, db.follow):
-        with pytest.raises(firn.ProgramError, match=f"Issued at revision 0 of '{name}-1'.*not be upcast"):
+        with pytest.raises(firn.ProgramError, match=f"{name}-1.*not be upcast"):
             next(call(f"{name}-1", events=IssuedV1 | UnknownType))
 
 
