@@ -256,7 +256,7 @@ test("a stored command is found although its stream no longer fits", async () =>
   assert.equal(done.repeated, true);
 });
 
-test("a worker retries an event that does not fit, and parks one with a fault", async () => {
+test("a worker retries an event that does not fit, and gets none with a fault", async () => {
   const steps = [{ type: "Paid", from: 1, to: 2, jq: ".cents |= tonumber" }];
   await firn.declareUpcaster("job", { category: "job", steps });
   await untyped.append("job-1", [{ type: "Paid", data: { cents: "x" } }]);
@@ -267,9 +267,9 @@ test("a worker retries an event that does not fit, and parks one with a fault", 
   await firn.declareGroup("job", { category: "job", retryMin: 1, maxAttempts: 2 });
   const errors: string[] = [];
   const done = new AbortController();
-  const onError = (error: unknown) => errors.push((error as Error).name) === 3 && done.abort();
+  const onError = (error: unknown) => errors.push((error as Error).name) === 2 && done.abort();
   await firn.work("job", () => assert.fail("handled"), { onError, signal: done.signal });
-  assert.deepEqual(errors, ["ProgramError", "DecodeError", "DecodeError"]);
+  assert.deepEqual(errors, ["DecodeError", "DecodeError"]);
 });
 
 test("an erased event is read if its replacements fit", async () => {
