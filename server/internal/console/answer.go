@@ -37,6 +37,8 @@ type page struct {
 	Poll    string // the address from which the script refreshes the page; "": it does not
 	Viewer  viewer // set by send
 	Local   bool   // set by send: the data may be stale
+
+	Outdated error // set by confirm: why the page asks again
 }
 
 func (p page) send(v *visit) {
@@ -46,6 +48,9 @@ func (p page) send(v *visit) {
 	var err error
 	if !v.began {
 		err = t.ExecuteTemplate(&b, "top", p)
+	}
+	if err == nil {
+		err = t.ExecuteTemplate(&b, "outdated", p)
 	}
 	if err == nil {
 		err = t.ExecuteTemplate(&b, p.template+".html", p.data)
