@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/hold"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // HoldKind is the kind of a group's [firn.Hold].
@@ -175,6 +176,10 @@ func (c *Coordinator) Stopped() error { return Stopped(new(c.settings())) }
 
 // DropLost drops the parked events that the group can no longer get, so that their streams continue.
 func (c *Coordinator) DropLost(ctx context.Context) error {
+	if err := CheckPlan(ctx, c.o.Engine, c.name); err != nil {
+		return err
+	}
+	ctx, _ = planned.With(ctx, "") // the plan is about the loss, which need not have any parked event
 	_, err := c.unpark(ctx, firn.ParkedSelection{All: true}, func(f *flight, a *command.Aside) error {
 		hidden, err := c.reader.countHidden([]engine.Place{placeOf(a)})
 		if hidden > 0 {

@@ -7,6 +7,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // operation is a change of the group other than an answer to a delivery. The
@@ -46,6 +48,9 @@ func (c *Coordinator) ending() error {
 // errNothing ends an operation that has nothing to propose.
 var errNothing = errors.New("nothing to do")
 
+// refusal ends an operation before it has changed anything. Any other error voids all deliveries.
+type refusal struct{ error }
+
 func (c *Coordinator) operate(op *operation) {
 	f := c.separateFlight()
 	f.op = op
@@ -57,6 +62,8 @@ func (c *Coordinator) operate(op *operation) {
 	}
 	if errors.Is(err, errNothing) {
 		op.done <- nil
+	} else if refused, ok := errors.AsType[refusal](err); ok {
+		op.done <- refused.error
 	} else if err != nil {
 		op.done <- err
 		c.loaded = false // plan may have changed the counts
@@ -120,6 +127,9 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 	}
 	for from, more := engine.AsidesFrom(c.name, command.AsideParked, which.Position), true; more && err == nil; {
 		err = c.do(ctx, func(f *flight) error {
+			if err := CheckPlan(ctx, c.o.Engine, c.name); err != nil && n == 0 {
+				return refusal{err}
+			}
 			page, err := c.o.Engine.Asides(c.name, command.AsideParked, from, asidePage)
 			if err != nil {
 				return err
@@ -128,7 +138,7 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 			found := uint64(0)
 			for i := range page.Asides {
 				a := &page.Asides[i]
-				if !selects(a) {
+				if !selects(a) || !planned.Covers(ctx, record.Time(int64(a.Parked))) {
 					continue
 				}
 				if err := each(f, a); err != nil {
@@ -142,10 +152,15 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 			return nil
 		})
 	}
-	if err == nil && n == 0 && !which.All {
-		err = firn.Errorf(firn.ErrNotFound, "the group %s has no such parked event; list its parked events with firn group parked", c.name)
+	switch {
+	case err != nil || n > 0:
+		return n, err
+	case planned.IsGiven(ctx):
+		return 0, planned.Outdated("the events were replayed or dropped")
+	case !which.All:
+		return 0, firn.Errorf(firn.ErrNotFound, "the group %s has no such parked event; list its parked events with firn group parked", c.name)
 	}
-	return n, err
+	return 0, nil
 }
 
 // parkedFilter returns which parked events are selected. Finding an id may need the bucket, so the

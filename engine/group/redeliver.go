@@ -23,10 +23,14 @@ func (c *Coordinator) Redeliver(ctx context.Context, events []engine.Place, dryR
 		return firn.Redelivered{}, firn.Errorf(firn.ErrTooLarge, "the stream names of the %d selected events have %d bytes, and the limit is %d; select fewer events at a time", len(events), size, redeliveryNameBytesMax)
 	}
 	var counts firn.Redelivered
-	var refusal error // an error of the plan itself would void all deliveries
 	err := c.do(ctx, func(f *flight) error {
-		var chosen []*standing
-		if chosen, refusal = c.planRedelivery(events, &counts); refusal != nil || dryRun || len(chosen) == 0 {
+		chosen, err := c.planRedelivery(events, &counts)
+		if err == nil {
+			err = CheckPlan(ctx, c.o.Engine, c.name, counts.Handled > 0, counts.Waiting > 0)
+		}
+		if err != nil {
+			return refusal{err}
+		} else if dryRun || len(chosen) == 0 {
 			return errNothing
 		}
 		for _, s := range chosen {
@@ -37,7 +41,7 @@ func (c *Coordinator) Redeliver(ctx context.Context, events []engine.Place, dryR
 	if err != nil {
 		return firn.Redelivered{}, err
 	}
-	return counts, refusal
+	return counts, nil
 }
 
 // planRedelivery counts the events, and returns those that are not on their way already.

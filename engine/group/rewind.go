@@ -23,17 +23,22 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 	if done.From, err = c.reader.skipsAfter(&v); err != nil {
 		return done, err
 	}
-	if done.Redelivered, err = c.reader.countSelected(ctx, new(c.settings()), to, v.flowPassed); err != nil || dryRun {
+	if done.Redelivered, err = c.reader.countSelected(ctx, new(c.settings()), to, v.flowPassed); err != nil {
 		return done, err
+	}
+	checkPlan := func(skips bool) error { return CheckPlan(ctx, c.o.Engine, c.name, to, skips) }
+	if dryRun {
+		return done, checkPlan(to > done.From)
 	}
 	if to > v.stored && c.settings().Paused {
 		// A rewind stores where it came from as Reached. So only a second one shows staysRewound, also on
 		// a new leader, that the group was moved forward.
-		if err := c.rewindTo(ctx, to); err != nil {
+		if err := c.rewindTo(ctx, to, checkPlan); err != nil {
 			return done, err
 		}
+		checkPlan = func(bool) error { return nil }
 	}
-	return done, c.rewindTo(ctx, to)
+	return done, c.rewindTo(ctx, to, checkPlan)
 }
 
 // skipsAfter returns the position after which a rewind gives up unhandled events. That is the view's
@@ -66,11 +71,14 @@ func (rd *reader) beforeIfSkipped(a *command.Aside, p firn.Position) (firn.Posit
 	return a.Position - 1, err
 }
 
-func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
+func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position, checkPlan func(skips bool) error) error {
 	return c.do(ctx, func(f *flight) error {
-		since, err := c.sinceAfterRewind(to)
+		since, skips, err := c.sinceAfterRewind(to)
 		if err != nil {
 			return err
+		}
+		if err := checkPlan(skips); err != nil {
+			return refusal{err}
 		}
 		f.step.Rewind, f.step.Through, f.step.Since = true, to, since
 		kept := command.Counts{}
@@ -90,14 +98,14 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 	})
 }
 
-// sinceAfterRewind returns [command.Settle.Since].
-func (c *Coordinator) sinceAfterRewind(to firn.Position) (firn.Position, error) {
+// sinceAfterRewind returns [command.Settle.Since], and whether the rewind gives up unhandled events.
+func (c *Coordinator) sinceAfterRewind(to firn.Position) (since firn.Position, skips bool, _ error) {
 	c.publish()
 	c.mu.Lock()
 	v := c.view
 	c.mu.Unlock()
 	if after, err := c.reader.skipsAfter(&v); to > after || err != nil {
-		return to + 1, err
+		return to + 1, true, err
 	}
-	return min(deliversSince(&c.progress), to+1), nil
+	return min(deliversSince(&c.progress), to+1), false, nil
 }

@@ -1,6 +1,9 @@
 package jsonapi
 
-import "github.com/firndb/firn"
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/planned"
+)
 
 // Erasure is an erasure, and whether every node has cleaned its files.
 type Erasure struct {
@@ -8,10 +11,26 @@ type Erasure struct {
 	Purged bool `json:"purged"` // Every node has confirmed that none of its files holds the values
 
 	Incomplete bool `json:"incomplete,omitempty"` // The findings show that personal data remains, and nobody has accepted them
+
+	Plan string `json:"plan,omitzero"` // Only in a dry run. Send it with the erasure
+}
+
+// EraseRequest says what to erase.
+//
+// Give one of `stream`, `subject` and `stream_prefixes`.
+type EraseRequest struct {
+	firn.EraseRequest
+	Planned
 }
 
 // ErasureOf converts an erasure.
-func ErasureOf(e *firn.Erasure) Erasure { return Erasure{*e, e.Purged(), e.Incomplete()} }
+func ErasureOf(e *firn.Erasure) Erasure {
+	shown := Erasure{Erasure: *e, Purged: e.Purged(), Incomplete: e.Incomplete()}
+	if e.Requested.IsZero() {
+		shown.Plan = planned.OfErasure(e)
+	}
+	return shown
+}
 
 // ErasurePage answers GET /v1/erasures.
 type ErasurePage struct {

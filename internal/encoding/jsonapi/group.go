@@ -75,6 +75,7 @@ type GroupInfo struct {
 	ProgressHidden bool `json:"progress_hidden,omitempty"`
 	// The events that a scavenge has removed before the group settled them. It delivers nothing until it is resumed
 	Lost string `json:"lost,omitempty"`
+	Plan string `json:"plan,omitzero"` // For a request to resume the group. Lists do not have it
 }
 
 // ConsumerList answers GET /v1/groups/{name}/consumers.
@@ -108,9 +109,23 @@ type ParkedSelection struct {
 	All      bool          `json:"all,omitzero"`
 	DryRun   bool          `json:"dry_run,omitzero"` // Only count the events
 	Position firn.Position `json:"position,omitzero"`
+	Planned
 }
 
-// Count answers a request about several deliveries or parked events.
+// Planned ties a change to its dry run.
+type Planned struct {
+	// A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object's version and the
+	// kind of effect are the same as in the dry run. Counts may differ
+	Plan string `json:"plan,omitzero"`
+}
+
+// Unparked counts the parked events that were replayed or dropped. With a `plan`, events that were parked after the dry run stay.
+type Unparked struct {
+	Count uint64 `json:"count"`
+	Planned
+}
+
+// Count answers a request about several deliveries or schedules.
 type Count struct {
 	Count uint64 `json:"count"`
 }
@@ -119,6 +134,13 @@ type Count struct {
 type RewindRequest struct {
 	To     string `json:"to"`               // The group continues after this position or timestamp, or at `start` or `end`
 	DryRun bool   `json:"dry_run,omitzero"` // Only report what would be redelivered
+	Planned
+}
+
+// Rewound is the effect of a rewind.
+type Rewound struct {
+	firn.Rewound
+	Planned
 }
 
 // Waited answers GET /v1/groups/{name}/wait.

@@ -14,6 +14,7 @@ type Redelivery struct {
 	Where   string        `json:"where,omitzero"`   // A jq condition on the event's data. `$event` is the whole event
 	Through firn.Position `json:"through,omitzero"` // That of a dry run, to leave out the events that were appended since
 	DryRun  bool          `json:"dry_run,omitzero"` // Only count the events
+	Planned
 }
 
 // Redelivered is [firn.Redelivered] with its sum.
@@ -22,7 +23,10 @@ type Redelivery struct {
 type Redelivered struct {
 	Count uint64 `json:"count"`
 	firn.Redelivered
+	Planned
 }
 
 // RedeliveredOf converts the result of a redelivery.
-func RedeliveredOf(r *firn.Redelivered) Redelivered { return Redelivered{r.Count(), *r} }
+func RedeliveredOf(r *firn.Redelivered) Redelivered {
+	return Redelivered{Count: r.Count(), Redelivered: *r}
+}

@@ -39,10 +39,17 @@ type page struct {
 	Local   bool   // set by send: the data may be stale
 
 	Outdated error // set by confirm: why the page asks again
+
+	// Address takes the place of the visit's in the browser's history, so that Back and a reload
+	// neither send a form again nor repeat its outcome. "": the visit's stays.
+	Address string
 }
 
 func (p page) send(v *visit) {
 	p.Viewer, p.Local = v.viewer, v.leaderless
+	if v.outcome() != "" {
+		p.Address = v.addressWithoutOutcome()
+	}
 	var b bytes.Buffer
 	t := v.templates()
 	var err error
@@ -50,7 +57,7 @@ func (p page) send(v *visit) {
 		err = t.ExecuteTemplate(&b, "top", p)
 	}
 	if err == nil {
-		err = t.ExecuteTemplate(&b, "outdated", p)
+		err = t.ExecuteTemplate(&b, "preface", p)
 	}
 	if err == nil {
 		err = t.ExecuteTemplate(&b, p.template+".html", p.data)

@@ -17,10 +17,20 @@ type appendForm struct {
 
 	ID      string // chosen when the form is shown, so that sending it twice appends once
 	Problem error
+
+	address string // see page.Address
 }
 
 func (f *appendForm) page() page {
-	return page{template: "append", data: f, status: formStatus(f.Problem), Title: "Append an event", Section: "streams"}
+	return page{template: "append", data: f, status: formStatus(f.Problem), Title: "Append an event", Section: "streams", Address: f.address}
+}
+
+// TagList takes commas for separators too, because that is how people write lists.
+func (f *appendForm) TagList() []string { return strings.Fields(strings.ReplaceAll(f.Tags, ",", " ")) }
+
+// Fields are what the question passes on.
+func (f *appendForm) Fields() params {
+	return params{"stream": f.Stream, "type": f.Type, "data": f.Data, "metadata": f.Metadata, "tags": f.Tags, "version": f.Version, "expect": f.Expect, "id": f.ID}
 }
 
 func showAppend(v *visit) (answer, error) {
@@ -44,8 +54,25 @@ func showAppend(v *visit) (answer, error) {
 func appendEvent(v *visit) (answer, error) {
 	f := &appendForm{
 		Stream: v.param("stream"), Type: v.param("type"), Data: v.param("data"), Metadata: v.param("metadata"),
-		Tags: v.param("tags"), Version: v.param("version"), Expect: v.param("expect"), ID: v.param("id"),
+		Tags: v.param("tags"), Version: v.param("version"), Expect: v.param("expect"), ID: v.param("id"), address: "append",
 	}
+	if v.param("do") == "edit" {
+		return f.page(), nil
+	}
+	return confirm(v, f)
+}
+
+// ask needs no dry run. The plan is the event's id, and the node checks the expectation.
+func (f *appendForm) ask(*visit) (page, error) {
+	if _, f.Problem = f.event(); f.Problem != nil {
+		return f.page(), nil
+	}
+	p := f.page()
+	p.template = "append-question"
+	return p, nil
+}
+
+func (f *appendForm) apply(v *visit, _ string) (answer, error) {
 	written, err := f.send(v)
 	switch {
 	case isAny(err, firn.ErrUnauthenticated):
@@ -53,6 +80,8 @@ func appendEvent(v *visit) (answer, error) {
 	case isAny(err, firn.ErrIDReused):
 		f.ID = firn.NewID().String()
 		err = firn.Errorf(firn.ErrConflict, "this form has already appended another event; send it again to append this one too")
+	case isAny(err, firn.ErrConflict):
+		err = fmt.Errorf("nothing was appended: %w", err)
 	case err == nil && v.viewer.may(firn.RightRead, f.Stream):
 		return redirect(link("stream", params{"name": f.Stream, "at": written.LastRevision})), nil
 	case err == nil:
@@ -62,7 +91,7 @@ func appendEvent(v *visit) (answer, error) {
 	return f.page(), nil
 }
 
-func (f *appendForm) send(v *visit) (none firn.Written, err error) {
+func (f *appendForm) event() (_ map[string]any, err error) {
 	event := map[string]any{"stream": f.Stream, "type": f.Type, "id": f.ID, "expect": strings.TrimSpace(f.Expect)}
 	for _, part := range []struct{ name, text string }{{"data", f.Data}, {"metadata", f.Metadata}} {
 		if strings.TrimSpace(part.text) == "" {
@@ -70,17 +99,25 @@ func (f *appendForm) send(v *visit) (none firn.Written, err error) {
 		}
 		var value json.RawMessage
 		if err := json.Unmarshal([]byte(part.text), &value); err != nil {
-			return none, firn.Errorf(firn.ErrInvalid, `the %s is not JSON: %v; write it like {"total": 5}`, part.name, err)
+			return nil, firn.Errorf(firn.ErrInvalid, `the %s is not JSON: %v; write it like {"total": 5}`, part.name, err)
 		}
 		event[part.name] = value
 	}
-	if tags := strings.Fields(f.Tags); len(tags) > 0 {
+	if tags := f.TagList(); len(tags) > 0 {
 		event["tags"] = tags
 	}
 	if f.Version != "" {
 		if event["schema"], err = strconv.ParseUint(f.Version, 10, 32); err != nil {
-			return none, firn.Errorf(firn.ErrInvalid, "the schema version %.20q is not a number; use 1, 2, 3 … or leave it empty", f.Version)
+			return nil, firn.Errorf(firn.ErrInvalid, "the schema version %.20q is not a number; use 1, 2, 3 … or leave it empty", f.Version)
 		}
+	}
+	return event, nil
+}
+
+func (f *appendForm) send(v *visit) (none firn.Written, _ error) {
+	event, err := f.event()
+	if err != nil {
+		return none, err
 	}
 	done, err := post[firn.Appended](v, "/v1/append", map[string]any{"events": []any{event}})
 	if err != nil {

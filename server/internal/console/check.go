@@ -47,5 +47,7 @@ func runCheck(v *visit) (answer, error) {
 	if c.Problem = err; err == nil { // after an error the form stays, with what was typed
 		c.Report = &report
 	}
-	return c.page(), nil
+	p := c.page()
+	p.Address = "check"
+	return p, nil
 }

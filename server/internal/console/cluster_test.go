@@ -41,9 +41,9 @@ func TestFollower(t *testing.T) {
 
 	u.park("bill", 1)
 	u.get("stream?name=bill-0").has("Appended by ann").lacks("Sign out")
-	u.post("parked", dropAll("bill", "1")).is(http.StatusSeeOther)
+	u.get(dropAll("bill")).submit().has("Dropped 1 event")
 	u.wantParked("bill", 0)
-	u.get("append?stream=note-1").submit("type", "Typed").has("Appended by ann")
+	u.get("append?stream=note-1").appendEvent("type", "Typed").has("Appended by ann")
 	u.get("editor?kind=folds").save().has("Version 1", "by ann")
 
 	cluster.Stop((follower + 2) % 3) // the leader

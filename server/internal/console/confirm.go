@@ -1,7 +1,9 @@
 package console
 
 import (
+	"maps"
 	"net/http"
+	"path"
 
 	"github.com/firndb/firn"
 )
@@ -26,7 +28,12 @@ func confirmed[C change](read func(*visit) (C, error)) handler {
 		if err != nil {
 			return nil, err
 		}
-		return confirm(v, c)
+		a, err := confirm(v, c)
+		if question, ok := a.(page); ok && v.r.Method == http.MethodPost {
+			question.Address = v.addressOfForm()
+			return question, err
+		}
+		return a, err
 	})
 }
 
@@ -43,4 +50,13 @@ func confirm(v *visit, c change) (answer, error) {
 	again, err := c.ask(v)
 	again.Outdated, again.status = refusal, http.StatusConflict
 	return again, err
+}
+
+// addressOfForm returns the address that asks for the change in the visit's form.
+func (v *visit) addressOfForm() string {
+	fields := maps.Clone(v.r.Form)
+	for _, name := range []string{"plan", actorField} {
+		fields.Del(name)
+	}
+	return path.Base(v.r.URL.Path) + "?" + fields.Encode()
 }

@@ -34,7 +34,7 @@ func TestAFoldShowsItsProtections(t *testing.T) {
 		conserved: {money: .n}, unique: {number: .number}, constraints: {small: .n < 9}}`)
 	u.get("definitions").has("3 constraints")
 	u.get("definition?kind=folds&name=card").has("Conserved quantities", "money .n", "Unique values", "number .number")
-	u.get("append?stream=card-1").submit("type", "Used").is(http.StatusBadRequest).has("the conserved quantity money", "sum to 1")
+	u.get("append?stream=card-1").appendEvent("type", "Used").is(http.StatusBadRequest).has("the conserved quantity money", "sum to 1")
 
 	u.write("cart-1", "{}")
 	u.get("stream?name=cart-1").lacks("permanent").follow("Erase…").has("Erase for good")

@@ -19,7 +19,7 @@ import (
 type editor struct {
 	Kind, Source string
 	Name         string // of a new definition it is "", or what was typed for a schema
-	Expect       string // the version that saving replaces, or "none"
+	Expect       string // the version that the viewer knew when the text was loaded, or "none"
 
 	Managed  *managed
 	Trial    *trial
@@ -29,6 +29,8 @@ type editor struct {
 	Saved    *jsonapi.Definition // if saving has brought warnings
 	Problem  error
 	Marks    marks
+
+	wasSent bool
 }
 
 // Noun is "fold" for the kind "folds".
@@ -45,7 +47,29 @@ func (e *editor) page() page {
 	if e.IsNew() {
 		title = "New " + e.Noun()
 	}
-	return page{template: "editor", data: e, status: formStatus(e.Problem), Title: title, Section: "definitions"}
+	return page{template: "editor", data: e, status: formStatus(e.Problem), Title: title, Section: "definitions", Address: e.address()}
+}
+
+// address returns [page.Address]. The script puts the typed text and its version back into that page.
+func (e *editor) address() string {
+	switch {
+	case !e.wasSent:
+		return ""
+	case e.IsNew():
+		return link("editor", params{"kind": e.Kind})
+	}
+	return link("editor", params{"kind": e.Kind, "name": e.Name, "expect": e.Expect})
+}
+
+// Replacement names the newer version for the button that replaces it.
+func (e *editor) Replacement() string { return e.Newer.Name + " " + expectationOf(*e.Newer) }
+
+// compare notes whether somebody else has saved the definition since the text was loaded.
+func (e *editor) compare(versions []jsonapi.Definition) {
+	e.Managed = managedOf(versions)
+	if e.Newer == nil && len(versions) > 0 && expectationOf(versions[0]) != e.Expect {
+		e.Newer = &versions[0]
+	}
 }
 
 func newEditor(v *visit) (*editor, error) {
@@ -72,10 +96,14 @@ func showEditor(v *visit) (answer, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.Source, e.Expect, e.Managed = string(d.Source), expectationOf(d.Versions[0]), d.Managed()
+		e.Source, e.Expect = string(d.Source), cmp.Or(v.param("expect"), expectationOf(d.Definition))
+		e.compare(d.Versions)
 	}
 	return e.page(), nil
 }
+
+// Latest is the version that the viewer knowingly replaces by editing an older one.
+func (d definitionView) Latest() string { return expectationOf(d.Versions[0]) }
 
 func expectationOf(latest jsonapi.Definition) string {
 	if len(latest.Source) == 0 { // deleted
@@ -90,8 +118,8 @@ func submitEditor(v *visit) (answer, error) {
 		return nil, err
 	}
 	e.Source, e.Expect = strings.ReplaceAll(v.param("source"), "\r\n", "\n"), v.param("expect")
-	v.plans = true
-	switch v.param("do") {
+	e.wasSent, v.plans = true, true
+	switch cmp.Or(v.param("do"), "save") {
 	case "save", "confirm":
 		next, err := e.reviewAndSave(v)
 		if err == nil {
@@ -104,7 +132,7 @@ func submitEditor(v *visit) (answer, error) {
 	}
 	if !e.IsNew() {
 		versions, _ := v.versions(e.Kind, e.Name) // the typed text must not be lost, and the review reads them again
-		e.Managed = managedOf(versions)
+		e.compare(versions)
 	}
 	return e.page(), nil
 }

@@ -16,15 +16,14 @@ func testEditor(u user) {
 	tried := form.submit("source", sum, "do", "try").has("Folded 2 events of 1 stream: 0 failed")
 	u.get("definition?kind=folds&name=tally").is(http.StatusNotFound)
 	tried.save()
-	for range 2 {
-		tried.submit("do", "confirm").has("Version 1", "in force").lacks("Version 2")
-	}
+	tried.save().has("Version 1", "in force").lacks("Version 2")
 	u.get("stream?name=tally-1").has("2 → 5")
 
 	mine := u.get("definition?kind=folds&name=tally").follow("Edit")
 	mine.save("source", sum+"# theirs").has("Version 2")
-	form.submit("source", sum+"# new", "do", "save").is(http.StatusConflict).has("# theirs")
+	form.submit("source", sum+"# new", "do", "save").is(http.StatusConflict).has("there is a fold named tally already", "# theirs")
 	refused := mine.submit("source", sum+"# mine", "do", "save").is(http.StatusConflict).has("# theirs", "# mine", "by boss", "Replace version 2")
+	refused.submit("do", "try").has("# theirs").submit("do", "save").is(http.StatusConflict)
 	refused.save().has("Version 3", "# mine")
 
 	mine = u.get("editor?kind=folds&name=tally")

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"errors"
+	"net/http"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -36,14 +37,14 @@ func newEraseView(v *visit) *eraseView {
 	}
 }
 
-func showErase(v *visit) (answer, error) { return newEraseView(v).show(v) }
+func showErase(v *visit) (answer, error) { return newEraseView(v).ask(v) }
 
-func (e *eraseView) show(v *visit) (answer, error) {
+func (e *eraseView) ask(v *visit) (page, error) {
 	if err := e.list(v); err != nil {
-		return nil, err
+		return page{}, err
 	}
 	if e.Name != "" {
-		plan, err := e.send(v, firn.EraseRequest{DryRun: true})
+		plan, err := e.send(v, jsonapi.EraseRequest{DryRun: true})
 		if e.Problem = cmp.Or(e.Problem, err); err == nil {
 			e.Plan = &plan
 		} else if record := recordIn(err); record != nil {
@@ -52,7 +53,11 @@ func (e *eraseView) show(v *visit) (answer, error) {
 	} else if e.Done == nil && !v.viewer.NoEvents {
 		e.Example = v.exampleSubject()
 	}
-	return page{template: "erase", data: e, status: formStatus(e.Problem), Title: "Erase", Section: "erase"}, nil
+	p := page{template: "erase", data: e, status: formStatus(e.Problem), Title: "Erase", Section: "erase"}
+	if v.r.Method == http.MethodPost {
+		p.Address = link("erase", params{"kind": e.Kind, "name": e.Name, "prefix": e.Prefix})
+	}
+	return p, nil
 }
 
 func submitErase(v *visit) (answer, error) {
@@ -62,13 +67,22 @@ func submitErase(v *visit) (answer, error) {
 	}
 	if v.param("confirm") != e.Name {
 		e.Problem = firn.Errorf(firn.ErrInvalid, "nothing was erased, because you typed %.80q and not %.80q", v.param("confirm"), e.Name)
-		return e.show(v)
+		return e.ask(v)
 	}
-	done, err := e.send(v, firn.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force, AcceptFindings: e.Accept})
-	if record := recordIn(err); record != nil && !record.Finished.IsZero() {
+	return confirm(v, e)
+}
+
+func (e *eraseView) apply(v *visit, plan string) (answer, error) {
+	done, err := e.send(v, jsonapi.EraseRequest{ID: e.ID, Purge: e.Purge, Force: e.Force, AcceptFindings: e.Accept, Plan: plan})
+	switch record := recordIn(err); {
+	case record != nil && !record.Finished.IsZero():
 		done.ID = record.ID // the page shows its failure
-	} else if e.Problem = err; err != nil {
-		return e.show(v)
+	case isAny(err, firn.ErrConflict):
+		e.Force, e.Accept = false, false // they were for other effects
+		return nil, err
+	case err != nil:
+		e.Problem = err
+		return e.ask(v)
 	}
 	return redirect(link("erase", params{"done": done.ID})), nil
 }
@@ -81,7 +95,7 @@ func recordIn(err error) *firn.Erasure {
 	return nil
 }
 
-func (e *eraseView) send(v *visit, r firn.EraseRequest) (jsonapi.Erasure, error) {
+func (e *eraseView) send(v *visit, r jsonapi.EraseRequest) (jsonapi.Erasure, error) {
 	r.Prefix = e.Prefix
 	switch e.Kind {
 	case "stream":

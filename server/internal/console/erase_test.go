@@ -47,6 +47,11 @@ func TestErase(t *testing.T) {
 	u.get("stream?name=member-1&at=0").has("erased").lacks("Annabel").follow("Open event").has("Joined erased")
 	u.get("related?tag=member:1").has("Joined erased")
 
+	u.append("member-3", firn.Draft{Type: "Joined", Tags: []string{"member:3"}, Data: []byte(`{"name":"Cleo","born":1991}`)})
+	clean := u.get("erase?name=member:3").has("1 event and 0 schedules")
+	u.append("member-3", firn.Draft{Type: "Wrote", Tags: []string{"member:3"}})
+	clean.submit("confirm", "member:3", "accept", "on").is(http.StatusConflict).has("effect has changed", "Wrote", "1 in all")
+
 	const odd = `member-<b>"2"&kind=subject`
 	u.write(odd, `{}`)
 	u.get("stream?name="+url.QueryEscape(odd)).follow("Erase…").has("All content").

@@ -29,8 +29,10 @@ func keepForm(v *visit) *keptForm {
 
 func formPurpose(page string, form url.Values) (does, target string) {
 	switch action := form.Get("do"); {
-	case page == "append":
+	case page == "append" && form.Has("plan"):
 		return "appends an event to", form.Get("stream")
+	case page == "append":
+		return "prepares an event for", form.Get("stream")
 	case page == "erase" && form.Get("kind") == "stream":
 		return "erases the stream", form.Get("name")
 	case page == "erase":
@@ -51,7 +53,7 @@ func formPurpose(page string, form url.Values) (does, target string) {
 		return "rewinds the group", form.Get("group")
 	case page == "group" && action == "pause":
 		return "pauses the group", form.Get("group")
-	case page == "group" && action == "resume":
+	case page == "group" && action == "resume", page == "continue":
 		return "resumes the group", form.Get("group")
 	case page == "schedule" && action == "move":
 		return "moves the schedule", form.Get("key")

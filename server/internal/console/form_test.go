@@ -23,7 +23,7 @@ func (r reply) submit(changes ...string) reply {
 	}
 	values := url.Values{}
 	for _, f := range formField.FindAllStringSubmatch(form[2], -1) {
-		values.Set(f[1]+f[3], html.UnescapeString(f[2]+f[4]))
+		values.Add(f[1]+f[3], html.UnescapeString(f[2]+f[4]))
 	}
 	for i := 0; i < len(changes); i += 2 {
 		if changes[i] == "accept" { // one for each checkbox

@@ -22,22 +22,23 @@ var redeliveryFields = []string{"ids", "streams", "types", "from", "to", "where"
 // EditLink leads back to the form.
 func (r *redeliveryView) EditLink() string { return link("redeliver", r.Typed, params{"edit": 1}) }
 
-func showRedelivery(v *visit) (answer, error) {
-	if _, err := groupRoute(v.param("group")); err != nil {
-		return nil, err
-	}
+func newRedelivery(v *visit) (*redeliveryView, error) {
 	r := &redeliveryView{Group: v.param("group"), Back: v.origin(), Typed: params{}, Confirmed: params{}}
 	for _, name := range append([]string{"group", "back"}, redeliveryFields...) {
 		r.Typed[name], r.Confirmed[name] = v.param(name), v.param(name)
 	}
+	_, err := groupRoute(r.Group)
+	return r, err
+}
+
+func (r *redeliveryView) ask(v *visit) (page, error) {
 	if v.param("edit") == "" {
 		r.Problem = r.count(v)
 	}
-	p := page{template: "redeliver", data: r, status: formStatus(r.Problem), Title: "Redeliver events", Section: "groups"}
 	if isAny(r.Problem, firn.ErrUnauthenticated, firn.ErrForbidden) {
-		return nil, r.Problem
+		return page{}, r.Problem
 	}
-	return p, nil
+	return page{template: "redeliver", data: r, status: formStatus(r.Problem), Title: "Redeliver events", Section: "groups"}, nil
 }
 
 func (r *redeliveryView) count(v *visit) error {
@@ -55,14 +56,15 @@ func (r *redeliveryView) count(v *visit) error {
 	return nil
 }
 
-func redeliver(v *visit) (answer, error) {
+func (r *redeliveryView) apply(v *visit, plan string) (answer, error) {
 	request, err := readRedelivery(v)
 	if err != nil {
 		return nil, err
 	}
 	if request.Through, err = parsePosition(v.param("through")); err != nil {
-		return showRedelivery(v) // the viewer has seen no count
+		return nil, err
 	}
+	request.Plan = plan
 	done, err := postToGroup[jsonapi.Redelivered](v, "redeliver", request)
 	return v.returnWith("redeliver", done.Count), err
 }

@@ -8,7 +8,8 @@ import (
 // rewindView is the form that takes a point, or the confirmation of its effect.
 type rewindView struct {
 	Group, To string
-	Preview   *firn.Rewound
+	Preview   *jsonapi.Rewound
+	Skipped   string // how many events; "": the group does not move forward
 	Problem   error
 }
 
@@ -20,29 +21,55 @@ func (r *rewindView) Target() firn.Point {
 	return firn.PositionPoint(r.Preview.To)
 }
 
-func showRewind(v *visit) (answer, error) {
-	r := &rewindView{Group: v.param("group"), To: v.param("to")}
-	if _, err := groupRoute(r.Group); err != nil {
-		return nil, err
-	}
+func readRewind(v *visit) (*rewindView, error) {
+	_, err := groupRoute(v.param("group"))
+	return &rewindView{Group: v.param("group"), To: v.param("to")}, err
+}
+
+func (r *rewindView) ask(v *visit) (page, error) {
 	if r.To != "" {
-		r.Preview, r.Problem = requestRewind(v, true)
+		r.Preview, r.Problem = requestRewind(v, jsonapi.RewindRequest{DryRun: true})
+	}
+	if r.Problem == nil && r.Preview != nil && r.Preview.To > r.Preview.From {
+		if r.Skipped, r.Problem = countSkipped(v, r.Preview); r.Problem != nil {
+			r.Preview = nil
+		}
 	}
 	if isAny(r.Problem, firn.ErrUnauthenticated, firn.ErrForbidden) {
-		return nil, r.Problem
+		return page{}, r.Problem
 	}
 	return page{template: "rewind", data: r, status: formStatus(r.Problem), Title: "Rewind a group", Section: "groups"}, nil
 }
 
-func rewind(v *visit) (answer, error) {
-	done, err := requestRewind(v, false)
+// countSkipped counts as a redelivery does, which sees only so many events, and no deleted ones.
+// The lag has all, but also those after the skip.
+func countSkipped(v *visit, skip *jsonapi.Rewound) (string, error) {
+	info, err := readGroup(v)
+	if err != nil {
+		return "", err
+	}
+	between := jsonapi.Redelivery{From: firn.PositionPoint(skip.From + 1).String(), To: firn.PositionPoint(skip.To).String(), DryRun: true}
+	found, err := postToGroup[jsonapi.Redelivered](v, "redeliver", between)
+	n, most := found.Pending+found.Retrying, min(info.Lag, uint64(skip.To-skip.From))
+	mayHaveMore := most > n && (skip.To >= info.Head || info.Held != nil)
+	if err != nil || mayHaveMore {
+		return "up to " + count(most, "event"), nil
+	}
+	return count(n, "event"), nil
+}
+
+func (r *rewindView) apply(v *visit, plan string) (answer, error) {
+	done, err := requestRewind(v, jsonapi.RewindRequest{Plan: plan})
 	if err != nil {
 		return nil, err
+	}
+	if done.To > done.From {
+		return v.returnWith("skip", done.Redelivered), nil
 	}
 	return v.returnWith("rewind", done.Redelivered), nil
 }
 
-func requestRewind(v *visit, dryRun bool) (*firn.Rewound, error) {
+func requestRewind(v *visit, r jsonapi.RewindRequest) (*jsonapi.Rewound, error) {
 	to, err := v.parsePoint(v.param("to"), false)
 	if err != nil {
 		return nil, err
@@ -50,5 +77,6 @@ func requestRewind(v *visit, dryRun bool) (*firn.Rewound, error) {
 	if to.IsZero() {
 		return nil, firn.Errorf(firn.ErrInvalid, "a point to rewind to is required; enter a time, a position, start or end")
 	}
-	return postToGroup[*firn.Rewound](v, "rewind", jsonapi.RewindRequest{To: to.String(), DryRun: dryRun})
+	r.To = to.String()
+	return postToGroup[*jsonapi.Rewound](v, "rewind", r)
 }

@@ -18,7 +18,7 @@ func testPauseAndRewind(u user) {
 	paused.follow("Rewind…").has("Continue after")
 	u.get("rewind?group=tape&to=soon").is(http.StatusBadRequest).has(`"soon"`, "Continue after")
 	u.get("rewind?group=tape&to=start").has("deliver 2 events again?").submit().has("It delivers 2 events again")
-	u.get("rewind?group=tape&to=end").has("skip events?")
+	u.get("rewind?group=tape&to=end").has("skip 2 events?")
 	paused.submit("do", "delete").is(http.StatusBadRequest)
 	paused.submit("do", "resume").is(http.StatusOK).lacks("This group is paused")
 	u.acknowledge("tape", "Noted", "Noted")
@@ -42,7 +42,13 @@ func testRedeliver(u user) {
 	u.get(form + "types=Other").has("No event of this group matches")
 	u.get(fmt.Sprint(form, "streams=again-1%0D%0Aagain-2&from=1h&to=@", last-2)).has("Deliver 1 event to again?")
 	counted := u.get(form+"where=.n+>+1").has("Deliver 2 events to again?", "2 handled")
-	counted.submit("through", "").has("Deliver 2 events to again?")
+	counted.submit("plan", "").has("Deliver 2 events to again?")
 	u.write("again-2", `{"n":4}`)
 	counted.submit().has("Queued 2 events")
+
+	u.write("overtaken-1", "{}")
+	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: "overtaken", Category: "overtaken"}))
+	counted = u.get("redeliver?group=overtaken&streams=overtaken-1").has("1 on the way")
+	u.acknowledge("overtaken", "Noted")
+	counted.submit().is(http.StatusConflict).has("nothing was done", "1 handled").submit().has("Queued 1 event")
 }

@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/url"
+	"path"
 	"strconv"
 	"strings"
 )
@@ -14,6 +15,7 @@ var outcomes = map[string]string{
 	"drop":      "Dropped %s.",
 	"redeliver": "Queued %s for delivery.",
 	"rewind":    "Moved the group. It delivers %s again.",
+	"skip":      "Moved the group forward, past events that it had not handled. It delivers %s again.",
 }
 
 // origin returns the page on which a change to a group began.
@@ -29,10 +31,10 @@ func (v *visit) returnWith(change string, events uint64) redirect {
 }
 
 func withParam(address, name string, value any) string {
-	path, rawQuery, _ := strings.Cut(address, "?")
+	target, rawQuery, _ := strings.Cut(address, "?")
 	query, _ := url.ParseQuery(rawQuery) // a malformed parameter is left out
 	query.Set(name, fmt.Sprint(value))
-	return path + "?" + query.Encode()
+	return target + "?" + query.Encode()
 }
 
 // outcome says what the viewer has just done, or returns "".
@@ -43,6 +45,14 @@ func (v *visit) outcome() string {
 		}
 	}
 	return ""
+}
+
+func (v *visit) addressWithoutOutcome() string {
+	query := v.r.URL.Query()
+	for change := range outcomes {
+		query.Del(change)
+	}
+	return path.Base(v.r.URL.Path) + "?" + query.Encode()
 }
 
 // repairPollsMax ends the polling, because a stream's state can be costly to compute.

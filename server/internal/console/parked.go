@@ -2,13 +2,12 @@ package console
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/planned"
 )
 
 type parkedAction struct{ Verb, Done, Effect string }
@@ -18,38 +17,36 @@ var parkedActions = map[string]parkedAction{
 	"drop":   {"Drop", "Dropped", "The group gives up on dropped events and delivers those that wait for them. They stay in their streams, and you can redeliver them."},
 }
 
-// parkedChange is a replay or a drop, which the viewer confirms after seeing Count.
+// parkedChange is a replay or a drop.
 type parkedChange struct {
 	parkedAction
-	Group, Action string
-	Back          string
-	Positions     []string
-	All           bool
-	IDs           []string
-	Count         uint64
-	Grown         bool // more events are concerned than the viewer has confirmed
+	Group, Action, Back string
+	Positions           []string // of the selected events that are still parked
+	All                 bool
+
+	Count  uint64
+	Events []firn.ParkedEvent // the first of them
+	Plan   string             // one for each selection
 
 	route      string
 	selections []jsonapi.ParkedSelection
 }
 
-// countParked reads the form, and counts the events that it selects.
-func countParked(v *visit) (*parkedChange, error) {
+func readParked(v *visit) (*parkedChange, error) {
 	c := &parkedChange{Group: v.param("group"), Action: v.param("do"), Back: v.origin(), All: v.param("all") != ""}
 	route, err := groupRoute(c.Group)
 	if err != nil {
 		return nil, err
 	}
-	c.route, c.parkedAction = route+"/"+c.Action, parkedActions[c.Action]
-	c.IDs = slices.Compact(slices.Sorted(slices.Values(v.r.Form["id"])))
+	c.route, c.parkedAction = route, parkedActions[c.Action]
 	c.Positions = slices.Compact(slices.Sorted(slices.Values(v.r.Form["position"])))
-	switch picked := len(c.IDs) + len(c.Positions); {
+	switch picked := len(c.Positions); {
 	case c.Verb == "":
 		return nil, firn.Errorf(firn.ErrInvalid, "the action %.20q is unknown; choose replay or drop", c.Action)
 	case picked > eventsPerPage:
 		return nil, firn.Errorf(firn.ErrInvalid, "%d events are selected; select at most %d, or all", picked, eventsPerPage)
 	case c.All:
-		c.IDs, c.Positions, c.selections = nil, nil, []jsonapi.ParkedSelection{{All: true}}
+		c.Positions, c.selections = nil, []jsonapi.ParkedSelection{{All: true}}
 	}
 	for _, text := range c.Positions {
 		position, err := parsePosition(text)
@@ -58,53 +55,67 @@ func countParked(v *visit) (*parkedChange, error) {
 		}
 		c.selections = append(c.selections, jsonapi.ParkedSelection{Position: position})
 	}
-	for _, text := range c.IDs {
-		id, err := firn.ParseID(text)
+	return c, nil
+}
+
+func (c *parkedChange) ask(v *visit) (page, error) {
+	c.Positions = nil
+	var plans []string
+	for _, selection := range c.selections {
+		selection.DryRun = true
+		found, err := post[jsonapi.Unparked](v, c.route+"/"+c.Action, selection)
+		if err != nil {
+			return page{}, err
+		}
+		if found.Count == 0 {
+			continue
+		}
+		c.Count, plans = c.Count+found.Count, append(plans, found.Plan)
+		if err := c.name(v, &selection); err != nil {
+			return page{}, err
+		}
+	}
+	c.Plan = strings.Join(plans, " ")
+	return page{template: "parked", data: c, Title: c.Verb + " parked events", Section: "groups"}, nil
+}
+
+// name adds a selection to the form, and its events to those that the page lists.
+func (c *parkedChange) name(v *visit, s *jsonapi.ParkedSelection) error {
+	const listedMax = 10
+	query := params{"limit": listedMax}
+	if s.Position > 0 {
+		c.Positions, query = append(c.Positions, fmt.Sprint(uint64(s.Position))), params{"after": uint64(s.Position - 1), "limit": 1}
+	}
+	found, err := get[jsonapi.ParkedPage](v, c.route+"/parked", query)
+	c.Events = append(c.Events, found.Parked...)
+	return err
+}
+
+// apply has a request for each selection. So it first makes sure of all, lest it stop halfway.
+func (c *parkedChange) apply(v *visit, plan string) (answer, error) {
+	plans := strings.Fields(plan)
+	if len(plans) != len(c.selections) {
+		return nil, planned.Outdated("the selection has changed")
+	}
+	for i, selection := range c.selections {
+		selection.DryRun = true
+		found, err := post[jsonapi.Unparked](v, c.route+"/"+c.Action, selection)
 		if err != nil {
 			return nil, err
+		} else if !c.All && found.Plan != plans[i] {
+			return nil, planned.Outdated("the group has changed, or an event was replayed or dropped")
 		}
-		c.selections = append(c.selections, jsonapi.ParkedSelection{ID: id})
 	}
-	c.Count, err = c.run(v, true)
-	return c, err
-}
-
-func (c *parkedChange) run(v *visit, dry bool) (total uint64, err error) {
-	for _, selection := range c.selections {
-		selection.DryRun = dry
-		n, err := post[jsonapi.Count](v, c.route, selection)
-		if err != nil {
-			return total, err
+	var done uint64
+	for i, selection := range c.selections {
+		selection.Plan = plans[i]
+		changed, err := post[jsonapi.Unparked](v, c.route+"/"+c.Action, selection)
+		if err != nil && done > 0 {
+			return nil, fmt.Errorf("%s %s; of the next one, %w", strings.ToLower(c.Done), count(done, "event"), err)
+		} else if err != nil {
+			return nil, err
 		}
-		total += n.Count
-	}
-	return total, nil
-}
-
-func (c *parkedChange) page(status int) page {
-	return page{template: "parked", data: c, status: status, Title: c.Verb + " parked events", Section: "groups"}
-}
-
-func confirmParked(v *visit) (answer, error) {
-	c, err := countParked(v)
-	if err != nil {
-		return nil, err
-	}
-	return c.page(http.StatusOK), nil
-}
-
-func changeParked(v *visit) (answer, error) {
-	c, err := countParked(v)
-	if err != nil {
-		return nil, err
-	}
-	if confirmed, err := strconv.ParseUint(v.param("count"), 10, 64); err != nil || c.Count > confirmed {
-		c.Grown = true
-		return c.page(http.StatusConflict), nil
-	}
-	done, err := c.run(v, false)
-	if err != nil {
-		return nil, fmt.Errorf("%s %d of %s, then: %w", strings.ToLower(c.Done), done, count(c.Count, "event"), err)
+		done += changed.Count
 	}
 	return v.returnWith(c.Action, done), nil
 }

@@ -3,8 +3,8 @@
 package console_test
 
 import (
+	"fmt"
 	"net/http"
-	"net/url"
 
 	"github.com/firndb/firn"
 )
@@ -15,6 +15,10 @@ func (u user) park(group string, n int) (ids []string) {
 		u.write(stream, "{}")
 	}
 	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: group, Category: group}))
+	return u.parkNext(group, n)
+}
+
+func (u user) parkNext(group string, n int) (ids []string) {
 	consumer, err := u.db.Consume(u.Context(), group, 0)
 	u.must(nil, err)
 	defer consumer.Close()
@@ -35,22 +39,35 @@ func (u user) wantParked(group string, want uint64) {
 	}
 }
 
-func dropAll(group, count string) url.Values {
-	return url.Values{"group": {group}, "do": {"drop"}, "all": {"1"}, "count": {count}}
-}
+func dropAll(group string) string { return "parked?do=drop&all=1&group=" + group }
 
 func testParked(u user) {
-	ids := u.park("bill", 5)
+	u.park("bill", 5)
 	u.get("").has("Group bill has 5 parked events")
 	group := u.get("groups").follow("bill").has("<b>declined</b>")
 	group.follow("Replay all…").has("Replay 5 events")
 	group.follow("Drop…").has("Drop 1 event")
 	u.get("parked?group=bill&do=drop").has("Nothing to drop")
-	u.post("parked", dropAll("bill", "4")).is(http.StatusConflict).has("Drop 5 events")
-	u.wantParked("bill", 5)
 
-	u.post("parked", url.Values{"group": {"bill"}, "do": {"replay"}, "id": ids[:2], "count": {"2"}}).leadsTo("group?name=bill&replay=2")
-	u.wantParked("bill", 3)
-	u.post("parked", dropAll("bill", "3")).leadsTo("group?drop=3&name=bill")
-	u.wantParked("bill", 0)
+	var at []string
+	for e, err := range u.db.Parked(u.Context(), "bill") {
+		u.must(nil, err)
+		at = append(at, fmt.Sprintf("&position=%d", e.Position))
+	}
+	three := u.get("parked?group=bill&do=replay"+at[0]+at[1]+at[2]).has("Replay 3 events", "bill-0", "bill-2")
+	all := u.get(dropAll("bill")).has("Drop 5 events")
+	stale := u.get("parked?group=bill&do=drop" + at[0])
+	u.get("parked?group=bill&do=drop" + at[2]).submit().has("Dropped 1 event")
+	two := three.submit().is(http.StatusConflict).has("nothing was done", "Replay 2 events").lacks("bill-2")
+	u.wantParked("bill", 4)
+	two.submit().has("Replayed 2 events")
+
+	u.parkNext("bill", 2)
+	stale.submit().is(http.StatusConflict).has("nothing was done", "Drop 1 event")
+	all.submit().has("Dropped 2 events")
+	u.wantParked("bill", 2)
+
+	all = u.get(dropAll("bill"))
+	u.must(u.db.UpdateGroup(u.Context(), firn.Group{Name: "bill", Category: "bill", MaxAttempts: 3}))
+	all.submit().is(http.StatusConflict).has("the group bill has changed").submit().has("Dropped 2 events")
 }

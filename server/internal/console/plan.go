@@ -28,10 +28,13 @@ func (e *editor) plan(v *visit) (*plan, error) {
 	return &plan{Report: report}, nil
 }
 
+// noBasis is the plan of a text that changes nothing but, at most, its layout.
+const noBasis = "unchanged"
+
 // Basis is the part of the fingerprint that identifies the text and the definitions, and accepts nothing.
 func (p *plan) Basis() string {
 	if len(p.Changes) == 0 || p.Changes[0].Action == deploy.Adopt || p.Changes[0].Action == deploy.Move {
-		return "" // only firn apply does that; saving would change the layout
+		return noBasis // only firn apply does that; saving would change the layout
 	}
 	basis, _, _ := strings.Cut(p.Fingerprint, "-")
 	return basis

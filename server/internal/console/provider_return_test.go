@@ -89,7 +89,7 @@ func testEndedUpdates(c company) {
 }
 
 func testEndedForms(c company) {
-	form := url.Values{"stream": {"typed-1"}, "type": {"Noted"}, "expect": {"none"}, "id": {firn.NewID().String()}, "data": {"{\r\n\"a\": \"<b>&amp;\"}"}}
+	form := url.Values{"stream": {"typed-1"}, "type": {"Noted"}, "expect": {"none"}, "id": {firn.NewID().String()}, "plan": {"seen"}, "data": {"{\r\n\"a\": \"<b>&amp;\"}"}}
 	c.signIn()
 	c.endToken()
 	var kept reply

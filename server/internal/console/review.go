@@ -4,10 +4,12 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/planned"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -17,10 +19,10 @@ type review struct {
 	Name     string               // under which the text is saved
 	expect   string               // the version of that name that it replaces, or "none"
 	versions []jsonapi.Definition // of that name, the newest first
+	Replace  string               // see [editor.Replacement]; "": the viewer has not chosen to replace a newer version
 
 	Plan        *plan
 	PlanProblem error // why there is no plan
-	Stale       bool  // the viewer has confirmed another plan, or has not accepted all of this one
 }
 
 // reviewAndSave saves the text if the viewer has confirmed its plan, and otherwise shows the plan.
@@ -29,19 +31,12 @@ func (e *editor) reviewAndSave(v *visit) (_ answer, err error) {
 	if r.Name, err = e.nameToSave(); err != nil {
 		return nil, err
 	}
-	if e.creates(r.Name) {
+	if replaced, ok := strings.CutPrefix(v.param("replace"), r.Name+" "); ok {
+		r.expect, r.Replace = replaced, v.param("replace")
+	} else if e.creates(r.Name) {
 		r.expect = "none"
 	}
-	if err := r.readVersions(v); err != nil {
-		return nil, err
-	}
-	if r.hasNewerVersion() {
-		return r.showNewerVersion()
-	}
-	if v.param("do") == "confirm" {
-		return r.save(v)
-	}
-	return r.ask(v)
+	return confirm(v, r)
 }
 
 func (r *review) readVersions(v *visit) (err error) {
@@ -49,22 +44,31 @@ func (r *review) readVersions(v *visit) (err error) {
 	return ignore(err, firn.ErrNotFound)
 }
 
-func (r *review) hasNewerVersion() bool {
-	return len(r.versions) > 0 && expectationOf(r.versions[0]) != r.expect
+func (r *review) isSaved() bool {
+	return len(r.versions) > 0 && string(r.versions[0].Source) == r.Editor.Source
 }
 
-// showNewerVersion puts it beside the viewer's text, so that the next save replaces it knowingly.
-func (r *review) showNewerVersion() (answer, error) {
-	e, latest := r.Editor, r.versions[0]
-	if string(latest.Source) == e.Source { // the form was sent twice
-		return r.showSaved(&latest), nil
+// checkVersion puts a newer version beside the viewer's text, so that the next save replaces it knowingly.
+func (r *review) checkVersion() error {
+	e := r.Editor
+	if len(r.versions) == 0 || expectationOf(r.versions[0]) == r.expect || r.isSaved() {
+		return nil
 	}
-	e.Newer, e.Name, e.Expect = &latest, r.Name, expectationOf(latest)
-	return nil, firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s is at version %d, which you have not seen; compare it with your text, then save again", e.Noun(), r.Name, latest.Version)
+	e.Newer = &r.versions[0]
+	if e.creates(r.Name) {
+		return firn.Errorf(firn.ErrConflict, "nothing was saved: there is a %s named %s already; choose another name, or replace it", e.Noun(), r.Name)
+	}
+	return firn.Errorf(firn.ErrConflict, "nothing was saved: somebody else has changed the %s %s", e.Noun(), r.Name)
 }
 
-func (r *review) ask(v *visit) (answer, error) {
-	if len(r.versions) > 0 && string(r.versions[0].Source) == r.Editor.Source {
+func (r *review) ask(v *visit) (page, error) {
+	if err := r.readVersions(v); err != nil {
+		return page{}, err
+	}
+	if err := r.checkVersion(); err != nil {
+		return page{}, err
+	}
+	if r.isSaved() {
 		r.Plan = new(plan) // firn apply would move a lenient definition, but saving does not
 	} else if r.Plan, r.PlanProblem = r.Editor.plan(v); r.Plan != nil {
 		r.Plan.Asks = true
@@ -74,14 +78,10 @@ func (r *review) ask(v *visit) (answer, error) {
 	}
 	if r.mayBeInvalid() {
 		if err := r.Editor.check(v); isAny(err, firn.ErrInvalid, firn.ErrProgram) {
-			return nil, err // the editor marks its lines
+			return page{}, err // the editor marks its lines
 		}
 	}
-	p := page{template: "review", data: r, Title: "Save " + r.Name, Section: "definitions"}
-	if r.Stale {
-		p.status = http.StatusConflict
-	}
-	return p, nil
+	return page{template: "review", data: r, Title: "Save " + r.Name, Section: "definitions", Address: r.Editor.address()}, nil
 }
 
 // mayBeInvalid reports whether the plan casts doubt on the text. A plan accepts any file of firn apply.
@@ -94,31 +94,32 @@ func (r *review) mayBeInvalid() bool {
 	})
 }
 
-func (r *review) save(v *visit) (answer, error) {
-	request := map[string]any{"source": r.Editor.Source, "expect": r.expect, "accept": v.r.Form["accept"], "plan": v.param("basis")}
+func (r *review) apply(v *visit, plan string) (answer, error) {
+	request := map[string]any{"source": r.Editor.Source, "expect": r.expect, "accept": v.r.Form["accept"], "plan": strings.TrimPrefix(plan, noBasis)}
 	saved, err := send[jsonapi.Definition](v, http.MethodPut, definitionRoute(r.Editor.Kind, r.Name), request)
 	if err == nil {
-		return r.showSaved(&saved), nil
+		return r.showSaved(v, &saved), nil
 	}
-	if isAny(err, firn.ErrConflict, firn.ErrAlreadyExists, firn.ErrNotFound) {
-		if readErr := r.readVersions(v); readErr == nil && r.hasNewerVersion() {
-			return r.showNewerVersion()
-		}
+	if _, isOpen := errors.AsType[*jsonapi.UnacceptedError](err); isOpen {
+		return nil, firn.Errorf(firn.ErrConflict, "nothing was saved, because the plan has an effect that you have not accepted; check it again")
 	}
-	if _, isOpen := errors.AsType[*jsonapi.UnacceptedError](err); isOpen || isAny(err, firn.ErrConflict) {
-		r.Stale = true
-		return r.ask(v)
+	if !isAny(err, firn.ErrConflict, firn.ErrAlreadyExists, firn.ErrNotFound) {
+		return nil, err
 	}
-	return nil, err
+	if r.readVersions(v) == nil && r.isSaved() { // the form was sent twice
+		return r.showSaved(v, &r.versions[0]), nil
+	}
+	return nil, planned.Outdated("a definition has changed")
 }
 
-func (r *review) showSaved(saved *jsonapi.Definition) answer {
+func (r *review) showSaved(v *visit, saved *jsonapi.Definition) answer {
 	e := r.Editor
 	if saved.Affected == nil || len(saved.Affected.Notes) == 0 {
 		return redirect(link("definition", params{"kind": e.Kind, "name": saved.Name}))
 	}
 	e.Saved, e.Name, e.Expect = saved, saved.Name, expectationOf(*saved)
-	e.Managed = managedOf(slices.Insert(r.versions, 0, *saved))
+	_ = r.readVersions(v) // the page can do without them
+	e.compare(r.versions)
 	return e.page()
 }
 

@@ -16,9 +16,11 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-const stalePlan = "the plan has changed since you saw it"
+const stalePlan = "a definition has changed since the preview"
 
 var checkbox = regexp.MustCompile(`name="accept" value="([^"]*)"`)
+
+var replaceButton = regexp.MustCompile(`<button[^>]* name="replace" value="([^"]*)"`)
 
 // confirm ticks every checkbox of a review, and saves.
 func (r reply) confirm(changes ...string) reply {
@@ -32,8 +34,11 @@ func (r reply) confirm(changes ...string) reply {
 // save goes through the review of a definition, and again if a parallel test has changed another one.
 func (r reply) save(changes ...string) reply {
 	r.user.Helper()
+	if button := replaceButton.FindStringSubmatch(r.html); button != nil {
+		changes = append(changes, "replace", button[1])
+	}
 	r = r.submit(append(changes, "do", "save")...).has("until you confirm").confirm()
-	for strings.Contains(r.text, stalePlan) {
+	for tries := 0; tries < 30 && strings.Contains(r.text, stalePlan); tries++ {
 		r = r.confirm()
 	}
 	return r
@@ -57,7 +62,7 @@ func TestReview(t *testing.T) {
 	form := u.get(definition).has(managed).lacks("changed since").follow("Edit").has(managed)
 	asked := form.submit("source", wrong, "do", "save").has(managed, "1 harmful effect", "86340", "113714", "firn fold rollback wallet 1")
 	asked.submit("do", "edit").has(managed, "+=", "Try it")
-	asked.submit("do", "confirm").is(http.StatusConflict).has("not accepted all", "Accept states:fold/wallet", "Save anyway")
+	asked.submit("do", "confirm").is(http.StatusConflict).has("you have not accepted", "Accept states:fold/wallet", "Save anyway")
 	asked.confirm("source", wrong+"# unseen").is(http.StatusConflict).has(stalePlan)
 	form.submit("source", "{fold: wallet, absent: true}", "do", "save").is(http.StatusBadRequest)
 	u.define(firn.ViewDefinition, "balances", "{view: balances, category: wallet, fold: wallet, columns: {balance: integer}}")
@@ -99,7 +104,7 @@ func TestWeakeningNeedsItsPlan(t *testing.T) {
 	u.define(firn.FoldDefinition, "wallet", plain+"permanent: true\n")
 
 	asked := u.get(definition).follow("Edit").submit("source", plain, "do", "save").has("no longer makes the category wallet permanent", "Save anyway")
-	asked.submit("do", "confirm").is(http.StatusConflict).has("not accepted all")
+	asked.submit("do", "confirm").is(http.StatusConflict).has("you have not accepted")
 	asked.confirm().has("Version 2")
 }
 

@@ -38,10 +38,7 @@ func toSignIn(v *visit) answer {
 	if v.r.Method != http.MethodPost {
 		return redirect(link("sign-in", params{"next": v.address()}))
 	}
-	if logins := v.logins(); logins != nil && !v.hasCookie(cookieName) { // signed out in another tab
-		return interruptedPage(v, logins, errSignedOut)
-	}
-	return redirect("sign-in")
+	return interruptedPage(v, v.logins(), errSignedOut)
 }
 
 var errSignedOut = errors.New("you are signed out")

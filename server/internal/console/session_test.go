@@ -55,7 +55,7 @@ func testRights(u user) {
 
 	for _, other := range []user{reader, allow("neighbour", read, firn.Rule{Rights: firn.RightConsume, Prefix: "other-"})} {
 		other.get("group?name=team").has("declined").lacks("Drop")
-		other.post("parked", dropAll("team", "1")).is(http.StatusForbidden)
+		other.get(dropAll("team")).submit().is(http.StatusForbidden)
 	}
 	u.wantParked("team", 1)
 	allow("worker", firn.Rule{Rights: firn.RightConsume, Prefix: "team-"}).get("group?name=team").has("Drop all")
@@ -72,7 +72,7 @@ func testRights(u user) {
 func testOtherOrigins(u user) {
 	u.park("origin", 1)
 	for _, header := range []map[string]string{{"Sec-Fetch-Site": "cross-site"}, {"Sec-Fetch-Site": "same-site"}, {"Origin": "http://127.0.0.1:1"}} {
-		u.send("POST", "parked", dropAll("origin", "1"), header).is(http.StatusForbidden)
+		u.send("POST", "parked", u.get(dropAll("origin")).hiddenFields(), header).is(http.StatusForbidden)
 		u.send("POST", "sign-in", url.Values{"token": {u.token}}, header).is(http.StatusForbidden)
 		for _, address := range []string{"append", "schedule", "editor"} {
 			u.send("POST", address, nil, header).is(http.StatusForbidden)

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // Eraser makes the erasures of one store, one at a time.
@@ -183,6 +184,10 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest, gr
 		return known.ID, true, err
 	}
 	e, err := s.Plan(ctx, r, groups...)
+	isRetry := hasFailed && e.Repeated && slices.EqualFunc(known.Findings, e.Findings, firn.ErasureFinding.Equal)
+	if err == nil && !isRetry {
+		err = planned.Check(ctx, planned.OfErasure(&e), "the erasure's effect has changed")
+	}
 	if err == nil && e.Repeated {
 		err = s.repeat(ctx, actor, &e, &r)
 	}

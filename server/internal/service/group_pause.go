@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // PauseGroup pauses or resumes a group. It returns the position of the group's definition, which
@@ -24,7 +25,7 @@ func (g Guard) PauseGroup(ctx context.Context, name string, paused bool) (firn.P
 	}
 	for {
 		p, err := g.s.definePaused(ctx, who.Name, name, paused)
-		if errors.Is(err, firn.ErrConflict) {
+		if errors.Is(err, firn.ErrConflict) && !planned.IsGiven(ctx) {
 			continue
 		}
 		if b := g.s.background.Load(); b != nil && err == nil {
@@ -42,6 +43,9 @@ func (s *Service) definePaused(ctx context.Context, actor, name string, paused b
 	d, found := r.Engine.Definition(command.ClassGroup, name)
 	if !found {
 		return 0, noGroup(name)
+	}
+	if err := group.CheckPlan(ctx, r.Engine, name); err != nil {
+		return 0, err
 	}
 	body, err := group.WithPaused(name, d.Body, paused)
 	if err != nil || bytes.Equal(body, d.Body) {

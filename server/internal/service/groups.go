@@ -250,7 +250,11 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 	if err != nil {
 		return firn.GroupInfo{}, err
 	}
-	if _, err := s.consistent(ctx, firn.Consistency{}); err != nil {
+	r, err := s.consistent(ctx, firn.Consistency{})
+	if err == nil {
+		err = group.CheckPlan(ctx, r.Engine, name)
+	}
+	if err != nil {
 		return firn.GroupInfo{}, err
 	}
 	info, err := c.StoredInfo(ctx)
@@ -301,6 +305,9 @@ func (s *Service) ParkedAfter(ctx context.Context, name string, after firn.Posit
 			return
 		}
 		g, err := s.shapes.of(r.Engine).storedSelection(&d)
+		if err == nil {
+			err = group.CheckPlan(ctx, r.Engine, name)
+		}
 		if err == nil {
 			err = group.EachParked(r.Engine, name, after, func(a *command.Aside) bool {
 				parked, err := group.Parked(ctx, r.Engine, &g, a, s.options.Now())

@@ -1,3 +1,4 @@
+import "./drafts.js"; // first, because it corrects the address and the fields
 import "./chart.js";
 import "./copy.js";
 import "./edited.js";

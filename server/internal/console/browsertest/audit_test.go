@@ -22,6 +22,9 @@ func (b tab) use(d display) {
 		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: d.scheme}},
 	})
 	must(b.T, err)
+	// A window can lack the focus: when it is new, and while another tab signs in.
+	_, err = chromedp.Call(b.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
+	must(b.T, err)
 }
 
 const violations = `axe.run({runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"], preload: false, resultTypes: ["violations"]})

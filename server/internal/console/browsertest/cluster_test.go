@@ -25,6 +25,9 @@ type cluster struct {
 	// arrives and when it is cancelled.
 	hold               atomic.Bool
 	arrived, cancelled chan string
+
+	// While cut is set, the proxy passes forms on, and drops the connection instead of answering.
+	cut atomic.Bool
 }
 
 const pathPrefix = "/tools/firn"
@@ -59,6 +62,10 @@ func (c *cluster) startProxy(t *testing.T) {
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}))
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.cut.Load() && r.Method == http.MethodPost {
+			forward.ServeHTTP(httptest.NewRecorder(), r)
+			panic(http.ErrAbortHandler)
+		}
 		if !c.hold.Load() || strings.Contains(r.URL.Path, "/assets/") {
 			forward.ServeHTTP(w, r)
 			return

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
@@ -74,9 +73,6 @@ func (c company) setToken(token string) {
 func testProvider(t *testing.T) {
 	c := startCompany(t)
 	c.use(desktop)
-	// The tab must stay visible and focused while another one signs in.
-	_, err := chromedp.Call(c.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
-	must(t, err)
 	signInElsewhere(c)
 	c.login.Set(issuerstest.Outcome{Access: ann})
 	keepForm(c)
@@ -121,6 +117,7 @@ func keepForm(c company) {
 	c.activate(".provider")
 	c.until(`document.querySelector(".after-signed-in").checkVisibility()`)
 	c.activate("#again")
+	c.activate("#confirm")
 	c.sees("#state", "kept")
 	c.audit("provider-actor")
 }

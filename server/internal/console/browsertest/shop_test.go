@@ -3,18 +3,12 @@ package browsertest
 import (
 	"strings"
 	"testing"
-
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 )
 
 // testShop repairs the example shop's stuck order, and saves each starter definition as it is.
 func testShop(t *testing.T) {
 	b := tab{t, startCluster(t, "--example"), startBrowser(t)}
 	b.use(desktop)
-	// A new window has no focus, so its editor could get none.
-	_, err := chromedp.Call(b.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
-	must(t, err)
 	t.Run("stuck order", func(t *testing.T) { repairStuckOrder(tab{t, b.cluster, b.ctx}) })
 
 	b.open("editor?kind=upcasters")

@@ -46,6 +46,7 @@ func testAppend(b tab) {
 	b.sees("h1", "Append an event")
 	b.audit("append")
 	b.press("#type", "Closed"+kb.Enter)
+	b.activate("#confirm")
 	b.sees("#last-event", "Closed")
 	b.audit("fold-offer")
 
@@ -55,12 +56,7 @@ func testAppend(b tab) {
 	b.audit("editor")
 	b.activate("#save")
 	b.activate("#confirm")
-	b.activate("#edit")
-	b.write("# mine\n")
-	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create - --accept states:fold/ticket-state`)
-	b.activate("#save")
-	b.sees("#newer", "Version 2")
-	b.audit("editor-conflict")
+	b.sees("[aria-current=true]", "Version 1")
 
 	shell(b.T, "firn delete ticket-7 --tombstone")
 	b.open("stream?name=ticket-7")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // Erase a stream, all streams of a tenant, or the personal fields of a subject.
@@ -17,12 +18,13 @@ import (
 // If personal data remains, or would in a dry run, the response is the problem `incomplete`, with the record in `erasure`.
 //
 //   - Idempotency-Key
-func erase(ctx context.Context, c *Call, r *firn.EraseRequest) (*jsonapi.Erasure, error) {
+func erase(ctx context.Context, c *Call, r *jsonapi.EraseRequest) (*jsonapi.Erasure, error) {
 	if err := c.awaitMajority(ctx); err != nil {
 		return nil, err
 	}
 	r.ID = cmp.Or(r.ID, c.changeID())
-	e, err := c.Guard.Erase(ctx, *r, func(_, _ uint64) {})
+	ctx, _ = planned.With(ctx, r.Plan)
+	e, err := c.Guard.Erase(ctx, r.EraseRequest, func(_, _ uint64) {})
 	if err != nil && ctx.Err() != nil && !r.DryRun {
 		return nil, c.Unknown()
 	}

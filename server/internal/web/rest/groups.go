@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
+	"github.com/firndb/firn/internal/planned"
 	"github.com/firndb/firn/server/internal/service"
 )
 
@@ -136,8 +137,11 @@ func getOutstanding(ctx context.Context, c *Call) (*jsonapi.Outstanding, error) 
 
 // Show a group and its progress.
 func getGroup(ctx context.Context, c *Call) (*jsonapi.GroupInfo, error) {
+	ctx, plan := planned.With(ctx, "")
 	info, err := c.Guard.GroupInfo(ctx, c.name())
-	return new(c.groupInfoOf(ctx, &info)), err
+	shown := c.groupInfoOf(ctx, &info)
+	shown.Plan = plan.Found()
+	return &shown, err
 }
 
 // Create a consumer group.
@@ -196,19 +200,27 @@ func pauseGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
 	return changed(c.Guard.PauseGroup(ctx, c.name(), true))
 }
 
-// Resume a paused group.
+// Resume a paused group, or one that has stopped because it has lost events.
+//
+//   - plan: Resume the group only if it still has this `plan`, so that no further loss is accepted unseen
 func resumeGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
+	ctx, _ = planned.With(ctx, c.Values.Get("plan"))
 	return changed(c.Guard.PauseGroup(ctx, c.name(), false))
 }
 
 // Rewind a group, so that it continues after a point in time.
-func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*firn.Rewound, error) {
+func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*jsonapi.Rewound, error) {
 	to, err := times.ParsePoint("to", r.To, false, c.Guard.Now())
 	if err != nil {
 		return nil, err
 	}
+	ctx, plan := planned.With(ctx, r.Plan)
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
-	return &done, err
+	shown := jsonapi.Rewound{Rewound: done}
+	if r.DryRun {
+		shown.Plan = plan.Found()
+	}
+	return &shown, err
 }
 
 // Wait until a group has passed a position, for at most `timeout`.

@@ -3,9 +3,11 @@ package rest
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // List parked events (the group's dead letter queue), by position.
@@ -34,38 +36,44 @@ func listParked(ctx context.Context, c *Call) (*jsonapi.ParkedPage, error) {
 }
 
 // Deliver parked events again.
-func replayParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Count, error) {
+func replayParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Unparked, error) {
 	return c.unpark(ctx, s, c.Guard.Replay)
 }
 
 // Discard parked events.
-func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Count, error) {
+func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Unparked, error) {
 	return c.unpark(ctx, s, c.Guard.Drop)
 }
 
-func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (*jsonapi.Count, error) {
+func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (*jsonapi.Unparked, error) {
+	ctx, plan := planned.With(ctx, s.Plan)
+	which := firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All, Position: s.Position}
 	if s.DryRun {
-		do = c.countParked
+		n, last, err := c.countParked(ctx, c.name(), which)
+		return &jsonapi.Unparked{Count: n, Plan: planned.Until(plan.Found(), last)}, err
 	}
-	n, err := do(ctx, c.name(), firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All, Position: s.Position})
-	return &jsonapi.Count{Count: n}, err
+	n, err := do(ctx, c.name(), which)
+	return &jsonapi.Unparked{Count: n}, err
 }
 
-func (c *Call) countParked(ctx context.Context, group string, s firn.ParkedSelection) (n uint64, err error) {
+// countParked also returns when the last of the events was parked.
+func (c *Call) countParked(ctx context.Context, group string, s firn.ParkedSelection) (n uint64, last time.Time, _ error) {
 	single := []firn.ParkedSelection{{Stream: s.Stream}, {ID: s.ID}, {Position: s.Position}, {All: true}}
 	if s == (firn.ParkedSelection{}) || !slices.Contains(single, s) {
-		return 0, invalid("select parked events by exactly one of stream, id, position and all")
+		return 0, last, invalid("select parked events by exactly one of stream, id, position and all")
 	}
 	for e, err := range c.Guard.ParkedAfter(ctx, group, max(s.Position, 1)-1) {
 		if err != nil {
-			return 0, err
+			return 0, last, err
 		}
 		if s.Position > 0 && e.Position > s.Position {
 			break
 		}
 		if hasID := !s.ID.IsZero() && e.ID == s.ID; hasID || s.All || e.Stream == s.Stream || e.Position == s.Position {
-			n++
+			if n++; e.Time.After(last) {
+				last = e.Time
+			}
 		}
 	}
-	return n, nil
+	return n, last, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // Deliver up to 10,000 selected events again, handled or not.
@@ -26,8 +27,13 @@ func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ *js
 	if which.To, err = times.ParsePoint("to", r.To, oneStream, c.Guard.Now()); err != nil {
 		return nil, err
 	}
+	ctx, plan := planned.With(ctx, r.Plan)
 	done, err := c.Guard.Redeliver(ctx, c.name(), which)
-	return new(jsonapi.RedeliveredOf(&done)), err
+	shown := jsonapi.RedeliveredOf(&done)
+	if r.DryRun {
+		shown.Plan = plan.Found()
+	}
+	return &shown, err
 }
 
 // refuseEmptySelectors keeps a variable without a value from widening a selection.

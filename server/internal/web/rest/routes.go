@@ -123,7 +123,7 @@ var Routes = []Route{
 	{"POST /v1/groups/{name}/drop", "", Leader | Once, withBody(dropParked)},
 	{"POST /v1/groups/{name}/rewind", "", Leader | Once, withBody(rewindGroup)},
 	{"POST /v1/groups/{name}/pause", "", Leader, withoutBody(pauseGroup)},
-	{"POST /v1/groups/{name}/resume", "", Leader, withoutBody(resumeGroup)},
+	{"POST /v1/groups/{name}/resume", "plan", Leader, withoutBody(resumeGroup)},
 	{"GET /v1/groups/{name}/wait", "position", Leader | Waits, withoutBody(waitForGroup)},
 	{"GET /v1/idle", "group wait", Leader | Waits, withoutBody(waitUntilIdle)},
 
