@@ -172,6 +172,8 @@ const (
 	// back one that was stopped, or never fire.
 	VersionSoundSettings = Version8
 
+	VersionSeenSchedules = Version8 // a ScheduleOp may have Seen
+
 	VersionErasedReasons = Version8 // an Erase may remove the reasons of a group's failures
 	VersionCheckedRules  = Version8 // new definitions are not lenient, and snapshots have marks for that
 

@@ -15,7 +15,7 @@ import (
 //
 //	action       1 byte
 //	flags        1 byte: 1 has a moment, 2 has a duration, 4 requires pending, 8 limited,
-//	             16 has a target, 32 recurs, 64 follows
+//	             16 has a target, 32 recurs, 64 follows, 128 seen
 //	id           16 bytes
 //	key          uvarint length, bytes
 //	target       if flagged: uvarint length, bytes
@@ -23,6 +23,7 @@ import (
 //	duration     if flagged: varint, ns
 //	recurrence   if flagged: see [AppendRecurrence]; then first: varint, µs since 1970
 //	follows      if flagged: varint, µs since 1970
+//	seen         if flagged: uvarint
 //	correlation  uvarint length, bytes
 //	causation    uvarint length, bytes
 //	allowed      uvarint count, then each: uvarint length, bytes
@@ -45,6 +46,10 @@ type ScheduleOp struct {
 	// and neither are DueIsDate and UntilIsDate. Without Follows, Apply computes the First of an interval itself.
 	First, Follows time.Time
 	Warning        string
+
+	// Seen is the position of the schedule as the caller has seen it; 0: none. The operation is refused if
+	// the schedule has changed since, other than by recurring.
+	Seen firn.Position
 }
 
 // StoredKey returns the key under which the operation's schedule is stored.
@@ -58,6 +63,7 @@ const (
 	flagTarget
 	flagRecurs
 	flagFollows
+	flagSeen
 )
 
 // HasSchedules reports whether one of the writes is an operation on a schedule.
@@ -130,7 +136,7 @@ func DecodeScheduled(writes []Write) (decoded []firn.Write, err error) {
 
 func (op *ScheduleOp) append(dst []byte) []byte {
 	flags := byte(0)
-	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != "", !op.Recurrence.IsZero(), !op.Follows.IsZero()} {
+	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != "", !op.Recurrence.IsZero(), !op.Follows.IsZero(), op.Seen > 0} {
 		if set {
 			flags |= 1 << i
 		}
@@ -151,6 +157,9 @@ func (op *ScheduleOp) append(dst []byte) []byte {
 	}
 	if flags&flagFollows != 0 {
 		dst = appendTime(dst, op.Follows)
+	}
+	if flags&flagSeen != 0 {
+		dst = binary.AppendUvarint(dst, uint64(op.Seen))
 	}
 	dst = codec.AppendBytes(codec.AppendBytes(dst, op.CorrelationID), op.CausationID)
 	dst = binary.AppendUvarint(dst, uint64(len(op.Allowed)))
@@ -186,7 +195,10 @@ func readScheduleOp(r *codec.Reader) *ScheduleOp {
 			r.Fail("follows")
 		}
 	}
-	if flags >= flagFollows<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
+	if flags&flagSeen != 0 {
+		op.Seen = firn.Position(r.Uvarint())
+	}
+	if flags&flagSeen != 0 && op.Seen == 0 || flags&flagMoment != 0 && op.Due.IsZero() {
 		r.Fail("schedule")
 	}
 	op.CorrelationID, op.CausationID = string(r.Bytes()), string(r.Bytes())

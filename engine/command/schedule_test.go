@@ -29,6 +29,8 @@ func TestScheduleVectors(t *testing.T) {
 	edit := appending(firn.ScheduleEvery("k", time.Hour, firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
 	edited := edit.(*command.Append).Writes[0].Schedule
 	edited.First, edited.Follows = due.Add(time.Hour), due
+	seen := appending(firn.CancelSchedule("k"))
+	seen.(*command.Append).Writes[0].Schedule.Seen = 300
 	var made []vector.Vector
 	for name, item := range map[string]command.Item{
 		"set-in-an-hour": appending(firn.ScheduleIn("k", time.Hour, overdue, firn.Unless(paid))),
@@ -40,6 +42,7 @@ func TestScheduleVectors(t *testing.T) {
 		"pause":          &command.PauseSchedules{Paused: true},
 		"set-cron":       monthly,
 		"set-follows":    edit,
+		"cancel-seen":    seen,
 		"fire-dated":     &command.Fire{Defined: 3, Firings: []command.Firing{{Key: "l", Position: 7, Advance: &command.Advance{Due: due}}}, Dated: true},
 		"fire-recurring": &command.Fire{Defined: 3, Firings: []command.Firing{
 			{Key: "k", Position: 300}, {Key: "l", Position: 7, Advance: &command.Advance{Due: due, Missed: 2, Next: due.Add(time.Hour)}},

@@ -30,6 +30,9 @@ func (d *printer) scheduleOp(op *command.ScheduleOp, of func(kind string) *dump.
 	}
 	schedules.DumpRecurrence(l, op.Recurrence)
 	l.Flag("require_pending", op.RequirePending)
+	if op.Seen > 0 {
+		l.Uint("seen", uint64(op.Seen))
+	}
 	if err := print(l); err != nil {
 		return err
 	}

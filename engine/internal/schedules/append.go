@@ -79,6 +79,9 @@ func (a *Applier) check(actor []byte, others []command.Write, ops []*command.Sch
 		if !op.Recurrence.IsZero() && a.log.Version() < command.VersionRecurrence {
 			return firn.Errorf(firn.ErrInvalid, "a recurring schedule needs cluster version %d; upgrade and start every node first", command.VersionRecurrence)
 		}
+		if op.Seen > 0 && a.log.Version() < command.VersionSeenSchedules {
+			return firn.Errorf(firn.ErrInvalid, "a plan for a schedule needs cluster version %d; upgrade and start every node first", command.VersionSeenSchedules)
+		}
 		if op.Action == firn.ScheduleSet {
 			if err := a.log.Check(&command.Append{Actor: actor, Writes: op.Writes}); err != nil {
 				return err
@@ -144,6 +147,9 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 	unchecked := func(stream string) bool { return !contains(op.Allowed, stream) }
 	if op.Limited && slices.ContainsFunc(s.protected(op), unchecked) {
 		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the permissions for this call were checked; nothing was done, try again", op.Key)
+	}
+	if err := a.w.checkSeen(op, s); err != nil {
+		return nil, err
 	}
 	if op.RequirePending && !s.pending() {
 		found := s.result(op.Key, a.log.Clock())

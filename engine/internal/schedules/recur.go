@@ -64,7 +64,7 @@ func (r *Reader) Series(op *command.ScheduleOp) (firn.Series, error) {
 
 // edited is [firn.Series].Edited.
 func (r *Reader) edited(s *Schedule) (*firn.Series, error) {
-	if s.Moved != s.Set || s.FirstSet > 0 {
+	if s.Moved != s.Set {
 		return nil, nil
 	}
 	older, err := r.setAt(s.Key, s.Previous)
@@ -74,6 +74,10 @@ func (r *Reader) edited(s *Schedule) (*firn.Series, error) {
 	made, err := load(r, receiptKey(s.ID), readReceipt)
 	if made == nil || made.Given.Kind == givenDuration {
 		return nil, err
+	}
+	isEdit := made.Given.Kind == givenNoStart && !older.Recurrence.Equal(s.Recurrence)
+	if s.FirstSet > 0 && !isEdit { // a takeover, or a new start that Start does not show
+		return nil, nil
 	}
 	series := older.series()
 	series.Edited = func() (*firn.Series, error) { return r.edited(older) }

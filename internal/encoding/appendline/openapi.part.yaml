@@ -81,6 +81,7 @@ components:
         conditions: {type: array, items: {$ref: Condition}, description: A match at any time after the schedule was set prevents it from firing}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: SchedulePlan}
         correlation_id: {type: string}
         causation_id: {type: string}
         every: {$ref: Every}
@@ -96,6 +97,7 @@ components:
         due: {$ref: Due}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: SchedulePlan}
         correlation_id: {type: string}
         causation_id: {type: string}
     CancelScheduleRequest:
@@ -105,8 +107,12 @@ components:
         key: {type: string}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: SchedulePlan}
         correlation_id: {type: string}
         causation_id: {type: string}
+    SchedulePlan:
+      type: string
+      description: Names a schedule as it was shown. A change with it fails with `conflict` if the schedule has ended, or was moved, edited or replaced since
     Due:
       type: string
       description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), a date in the schedule's time zone, or `now`

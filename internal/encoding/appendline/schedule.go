@@ -86,11 +86,16 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	if err != nil {
 		return err
 	}
-	switch m.Name {
+	return ParseScheduleField(m.Name, text, op)
+}
+
+// ParseScheduleField reads a field whose value is text into an operation.
+func ParseScheduleField(name, text string, op *firn.ScheduleOp) (err error) {
+	switch name {
 	case "due":
 		err = times.ParseDue("due", text, op)
 	case "every":
-		op.Recurrence.Every, err = times.ParseEvery(m.Name, text)
+		op.Recurrence.Every, err = times.ParseEvery(name, text)
 	case "cron":
 		if op.Recurrence.Cron = text; text == "" {
 			err = errors.New(`cron is empty; use an expression such as "0 9 1 * *", or omit it`)
@@ -98,9 +103,9 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	case "time_zone":
 		op.Recurrence.TimeZone = text
 	case "catch_up":
-		op.Recurrence.CatchUp, err = times.ParseCatchUp(m.Name, text)
+		op.Recurrence.CatchUp, err = times.ParseCatchUp(name, text)
 	case "until":
-		err = times.ParseUntil(m.Name, text, op)
+		err = times.ParseUntil(name, text, op)
 	case "id":
 		op.ID, err = ParseID(text)
 	case "correlation_id":

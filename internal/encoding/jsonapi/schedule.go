@@ -9,7 +9,7 @@ import (
 
 // Schedule is [firn.ScheduleInfo] without its writes.
 //
-// Lists omit `events` and `conditions`. Both are empty after a scavenge has removed them.
+// Lists omit `plan`, `firings`, `events` and `conditions`. The last two are empty after a scavenge has removed them.
 type Schedule struct {
 	Key        string    `json:"key"`
 	State      string    `json:"state" openapi:"$ref: ScheduleState"`
@@ -31,6 +31,9 @@ type Schedule struct {
 	Until      time.Time `json:"until,omitzero"`
 	Fired      uint64    `json:"fired,omitzero"`    // How often a recurring schedule has fired
 	LastDue    time.Time `json:"last_due,omitzero"` // The latest occurrence for which it has fired
+	// The next five occurrences of a pending schedule that recurs, with the offsets of its time zone
+	Firings []time.Time `json:"firings,omitzero"`
+	Plan    string      `json:"plan,omitzero" openapi:"$ref: SchedulePlan"`
 }
 
 // Repeats describes the recurrence for people; "" if there is none.
@@ -59,8 +62,30 @@ type Paused struct {
 
 // RetryScheduleRequest is the body of POST /v1/schedule/retry.
 type RetryScheduleRequest struct {
-	Key string `json:"key"`
-	Due string `json:"due,omitzero" openapi:"$ref: Due"`
+	Key  string `json:"key"`
+	Due  string `json:"due,omitzero" openapi:"$ref: Due"`
+	Plan string `json:"plan,omitzero" openapi:"$ref: SchedulePlan"`
+}
+
+// EditScheduleRequest is the body of POST /v1/schedule/edit and /preview.
+//
+// An edit needs `every` or `cron`, and replaces all of the recurrence. Its `due` is a new start.
+type EditScheduleRequest struct {
+	Key      string `json:"key"`
+	Due      string `json:"due,omitzero" openapi:"$ref: Due"`
+	Every    string `json:"every,omitzero" openapi:"$ref: Every"`
+	Cron     string `json:"cron,omitzero" openapi:"$ref: Cron"`
+	TimeZone string `json:"time_zone,omitzero"`
+	CatchUp  string `json:"catch_up,omitzero" openapi:"$ref: CatchUp"`
+	Until    string `json:"until,omitzero"`
+	Plan     string `json:"plan,omitzero" openapi:"$ref: SchedulePlan"`
+}
+
+// SchedulePreview is what a change of a schedule would do.
+type SchedulePreview struct {
+	Schedule Schedule `json:"schedule"` // With the new times. Its `plan` also refuses the change if `at_once` becomes true
+	AtOnce   bool     `json:"at_once"`  // The new due time has passed
+	Warning  string   `json:"warning,omitzero"`
 }
 
 // RetrySchedulesRequest is the body of POST /v1/schedules/retry.

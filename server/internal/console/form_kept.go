@@ -57,6 +57,8 @@ func formPurpose(page string, form url.Values) (does, target string) {
 		return "moves the schedule", form.Get("key")
 	case page == "schedule" && action == "retry":
 		return "retries the schedule", form.Get("key")
+	case page == "schedule" && action == "edit":
+		return "edits the schedule", form.Get("key")
 	case page == "schedule" && action == "cancel":
 		return "cancels the schedule", form.Get("key")
 	}

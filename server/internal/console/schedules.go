@@ -54,12 +54,13 @@ type scheduleView struct {
 	Commands           commands
 	mayChange          bool
 
-	NewDue  string // as the viewer has typed it
-	Problem error  // with the viewer's change
+	Do      string // the viewer's change: move, retry, edit or cancel; "": none
+	Typed   jsonapi.EditScheduleRequest
+	Problem error // with the viewer's change
 }
 
 func (s *scheduleView) page() page {
-	return page{template: "schedule", data: s, status: formStatus(s.Problem), Title: s.Key, Section: "schedules"}
+	return page{template: "schedule", data: s, status: formStatus(s.Problem), Title: s.Key, Section: "schedules", Poll: link("schedule", params{"key": s.Key, "id": s.ID})}
 }
 
 func showSchedule(v *visit) (answer, error) {
@@ -85,6 +86,9 @@ func readSchedule(v *visit) (*scheduleView, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	s.Do, s.Typed = v.param("do"), jsonapi.EditScheduleRequest{
+		Due: v.param("due"), Every: v.param("every"), Cron: v.param("cron"), TimeZone: v.param("zone"), CatchUp: v.param("catch-up"), Until: v.param("until"),
 	}
 	s.mayChange = v.viewer.mayChange(&s.Schedule)
 	lines := []string{streamCommand(key, "schedule", "show")}

@@ -447,6 +447,29 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule/edit:
+    post:
+      operationId: editSchedule
+      tags: [schedules]
+      summary: Change the times of a pending schedule that recurs. It keeps its events and conditions, and becomes the caller's
+      parameters:
+        - {$ref: "#/components/parameters/timeout"}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/EditScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ScheduleResult"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/schedule/preview:
+    post:
+      operationId: previewSchedule
+      tags: [schedules]
+      summary: Get the times that a change would give a schedule, without changing anything
+      parameters:
+        - {name: action, in: query, required: true, schema: {type: string}, description: '`move`, `retry` or `edit`. Only an edit has a recurrence'}
+        - {$ref: "#/components/parameters/timeout"}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/EditScheduleRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePreview"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/schedules:
     get:
       operationId: listSchedules
@@ -2002,6 +2025,19 @@ components:
       required: [tokens]
       properties:
         tokens: {type: array, items: {type: string}}
+    EditScheduleRequest:
+      type: object
+      description: An edit needs `every` or `cron`, and replaces all of the recurrence. Its `due` is a new start.
+      required: [key]
+      properties:
+        key: {type: string}
+        due: {$ref: "#/components/schemas/Due"}
+        every: {$ref: "#/components/schemas/Every"}
+        cron: {$ref: "#/components/schemas/Cron"}
+        time_zone: {type: string}
+        catch_up: {$ref: "#/components/schemas/CatchUp"}
+        until: {type: string}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
     EraseRequest:
       type: object
       description: Give one of `stream`, `subject` and `stream_prefixes`.
@@ -2565,6 +2601,7 @@ components:
       properties:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
     RetrySchedulesRequest:
       type: object
       required: [prefix]
@@ -2622,7 +2659,7 @@ components:
         after: {$ref: "#/components/schemas/Event"}
     Schedule:
       type: object
-      description: Lists omit `events` and `conditions`. Both are empty after a scavenge has removed them.
+      description: Lists omit `plan`, `firings`, `events` and `conditions`. The last two are empty after a scavenge has removed them.
       required: [key, state, due, streams, event_count, position, id]
       properties:
         key: {type: string}
@@ -2643,6 +2680,8 @@ components:
         until: {type: string, format: date-time}
         fired: {type: integer, description: How often a recurring schedule has fired}
         last_due: {type: string, format: date-time, description: The latest occurrence for which it has fired}
+        firings: {type: array, items: {type: string, format: date-time}, description: 'The next five occurrences of a pending schedule that recurs, with the offsets of its time zone'}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
     SchedulePage:
@@ -2652,6 +2691,13 @@ components:
         schedules: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
         next: {type: string, description: 'Send it as `after` for the next page, or later to get the schedules that have ended since'}
         more: {type: boolean}
+    SchedulePreview:
+      type: object
+      required: [schedule, at_once]
+      properties:
+        schedule: {$ref: "#/components/schemas/Schedule"}
+        at_once: {type: boolean, description: The new due time has passed}
+        warning: {type: string}
     ScheduleResult:
       type: object
       required: [key, state, overdue, repeated]
@@ -2826,6 +2872,8 @@ components:
         until: {type: string, format: date-time}
         fired: {type: integer, description: How often a recurring schedule has fired}
         last_due: {type: string, format: date-time, description: The latest occurrence for which it has fired}
+        firings: {type: array, items: {type: string, format: date-time}, description: 'The next five occurrences of a pending schedule that recurs, with the offsets of its time zone'}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
         types: {type: array, items: {type: string}, description: The types of its events for this stream}
         correlation_id: {type: string}
     TakeOverSchedulesRequest:
@@ -3186,6 +3234,7 @@ components:
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
         correlation_id: {type: string}
         causation_id: {type: string}
         every: {$ref: "#/components/schemas/Every"}
@@ -3201,6 +3250,7 @@ components:
         due: {$ref: "#/components/schemas/Due"}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
         correlation_id: {type: string}
         causation_id: {type: string}
     CancelScheduleRequest:
@@ -3210,8 +3260,12 @@ components:
         key: {type: string}
         id: {type: string, format: uuid, description: A retry with the same id changes nothing. Cannot be combined with an Idempotency-Key}
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
+        plan: {$ref: "#/components/schemas/SchedulePlan"}
         correlation_id: {type: string}
         causation_id: {type: string}
+    SchedulePlan:
+      type: string
+      description: Names a schedule as it was shown. A change with it fails with `conflict` if the schedule has ended, or was moved, edited or replaced since
     Due:
       type: string
       description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), a date in the schedule's time zone, or `now`

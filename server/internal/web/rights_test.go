@@ -69,6 +69,8 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"POST /v1/schedule/move":       {"", `{"key":"k","due":"2h"}`, 403, 200, 200, `"state":"none"`},
 		"POST /v1/schedule/cancel":     {"", `{"key":"k"}`, 403, 200, 200, `"state":"none"`},
 		"POST /v1/schedule/retry":      {"", `{"key":"k"}`, 403, 404, 409, ""},
+		"POST /v1/schedule/edit":       {"", `{"key":"k","every":"1h"}`, 403, 404, 400, ""},
+		"POST /v1/schedule/preview":    {"?action=move", `{"key":"k","due":"2h"}`, 403, 404, 200, ""},
 		"GET /v1/schedules":            {"", "", 403, 200, 200, `"schedules":[]`},
 		"GET /v1/schedules/status":     {"", "", 200, 200, 200, `"pending":0`},
 		"POST /v1/schedules/retry":     {"", `{"prefix":"none"}`, 403, 200, 200, `"set":0`},

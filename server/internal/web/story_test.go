@@ -42,7 +42,7 @@ func decoded[T any](t *testing.T, a answer) (body T) {
 
 var (
 	tokens   = regexp.MustCompile(`"token":("[^"]+")`)
-	varying  = regexp.MustCompile(`"(\w*time|history|pin|token|ids?|lag_seconds|\w+_per_second|\w*bytes|applied|reads|tasks)":(\[[^]]*]|[^,}]+)|"(version|checkpoint|began)":"[^"]*"`)
+	varying  = regexp.MustCompile(`"(\w*time|history|pin|token|ids?|lag_seconds|\w+_per_second|\w*bytes|applied|reads|tasks)":(\[[^]]*]|[^,}]+)|"(version|checkpoint|began|plan)":"[^"]*"`)
 	preamble = regexp.MustCompile(`"type":"https:[^,]+,"title":[^,]+,"status":\d+,|, but this store is in history [\w-]+|,"elapsed_ms":[\d.]+`)
 )
 

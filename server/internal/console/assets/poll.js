@@ -13,9 +13,22 @@ const pauseMillis = 1000;
  * @returns {boolean}
  */
 function inUse(region) {
+  if ("form" in region.dataset) return isFormInUse(region);
   const selection = getSelection();
   if (selection && !selection.isCollapsed && selection.containsNode(region, true)) return true;
   return region.matches(":active, :has(:checked), :has(.events [open]), :has([open] > .work)");
+}
+
+/**
+ * A form that is in use keeps what was typed, and the plan that it was typed for.
+ * @param {HTMLElement} region
+ * @returns {boolean}
+ */
+function isFormInUse(region) {
+  return (
+    region.matches("[data-form=typed], :active, :focus-within, :has(:checked:not([selected]))") ||
+    [...region.querySelectorAll("input")].some((input) => input.value !== input.defaultValue)
+  );
 }
 
 /** @param {string} url */

@@ -16,6 +16,7 @@ func testSchedules(b tab) {
 	b.sees("#scheduled", "TrialEnded")
 	b.audit("schedule")
 	b.activate("#retry")
+	b.activate("#confirm")
 	b.sees("main > [role=alert]:not([hidden])", "tombstoned")
 	b.activate("#cancel")
 	b.sees("#confirm", "Cancel the schedule")

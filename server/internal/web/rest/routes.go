@@ -88,6 +88,8 @@ var Routes = []Route{
 	{"POST /v1/schedule/move", "", Leader, withoutBody(moveSchedule)},
 	{"POST /v1/schedule/cancel", "", Leader, withoutBody(cancelSchedule)},
 	{"POST /v1/schedule/retry", "", Leader | Once, withBody(retrySchedule)},
+	{"POST /v1/schedule/edit", "", Leader | Once, withBody(editSchedule)},
+	{"POST /v1/schedule/preview", "action", Leader, withBody(previewSchedule)},
 	{"GET /v1/schedules", "state prefix due-by by-key after limit" + fresh, 0, withoutBody(listSchedules)},
 	{"GET /v1/schedules/status", "", 0, withoutBody(getScheduleStatus)},
 	{"POST /v1/schedules/cancel", "", Leader | Once, withBody(cancelSchedules)},

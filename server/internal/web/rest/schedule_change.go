@@ -3,14 +3,17 @@ package rest
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/setagain"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 // Set a schedule, or replace the pending one with this key.
@@ -45,6 +48,13 @@ func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (
 	if err != nil {
 		return nil, err
 	}
+	plan := ""
+	if i := slices.IndexFunc(members, func(m jsonline.Member) bool { return m.Name == "plan" }); i >= 0 {
+		if err := json.Unmarshal(members[i].Value, &plan); err != nil {
+			return nil, invalid("plan is %.40s; it must be a string", members[i].Value)
+		}
+		members = slices.Delete(members, i, i+1)
+	}
 	l, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
 	if err != nil {
 		return nil, tagjson.Refusal("the body", err)
@@ -52,11 +62,10 @@ func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (
 	if err := c.identify(l.Write.Schedule); err != nil {
 		return nil, err
 	}
-	var all appendline.Append
-	if err := all.Add(&l); err != nil {
-		return nil, err
+	if c.Key.IsZero() {
+		return c.appendScheduleOp(ctx, l.Write.Schedule, plan)
 	}
-	return firstScheduleResult(c.store(ctx, &all, c.Guard.AppendDrafts))
+	return firstScheduleResult(c.Guard.AppendWithKey(ctx, c.Guard.AppendAsPlanned(plan), l.Write))
 }
 
 // identify gives an operation the same id in every attempt.
@@ -70,8 +79,8 @@ func (c *Call) identify(op *firn.ScheduleOp) error {
 	return nil
 }
 
-func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (*firn.ScheduleResult, error) {
-	return firstScheduleResult(c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op}))
+func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp, plan string) (*firn.ScheduleResult, error) {
+	return firstScheduleResult(c.Guard.AppendAsPlanned(plan)(ctx, firn.Write{Schedule: op}))
 }
 
 func firstScheduleResult(done firn.Appended, err error) (*firn.ScheduleResult, error) {
@@ -83,14 +92,65 @@ func firstScheduleResult(done firn.Appended, err error) (*firn.ScheduleResult, e
 
 // Retry a failed or skipped schedule. By default it is due immediately.
 func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (*firn.ScheduleResult, error) {
+	op, plan, err := c.scheduleOp(ctx, "retry", &jsonapi.EditScheduleRequest{Key: r.Key, Due: r.Due, Plan: r.Plan})
+	if err != nil {
+		return nil, err
+	}
+	return c.appendScheduleOp(ctx, op, plan)
+}
+
+// Change the times of a pending schedule that recurs. It keeps its events and conditions, and becomes the caller's.
+func editSchedule(ctx context.Context, c *Call, r *jsonapi.EditScheduleRequest) (*firn.ScheduleResult, error) {
+	op, plan, err := c.scheduleOp(ctx, "edit", r)
+	if err != nil {
+		return nil, err
+	}
+	return c.appendScheduleOp(ctx, op, plan)
+}
+
+// Get the times that a change would give a schedule, without changing anything.
+//
+//   - action {required: true}: `move`, `retry` or `edit`. Only an edit has a recurrence
+func previewSchedule(ctx context.Context, c *Call, r *jsonapi.EditScheduleRequest) (*jsonapi.SchedulePreview, error) {
+	op, plan, err := c.scheduleOp(ctx, c.Text("action"), r)
+	if err != nil {
+		return nil, err
+	}
+	op.ID = firn.ID{} // a new one, so that it repeats nothing
+	f, err := c.Guard.ForeseeSchedule(ctx, firn.Write{Schedule: op}, plan)
+	if err != nil {
+		return nil, err
+	}
+	return &jsonapi.SchedulePreview{Schedule: c.plannedSchedule(&f.ScheduleInfo, f.AtOnce), AtOnce: f.AtOnce, Warning: f.Warning}, nil
+}
+
+// scheduleOp returns the operation that a request stands for, and its plan.
+func (c *Call) scheduleOp(ctx context.Context, action string, r *jsonapi.EditScheduleRequest) (*firn.ScheduleOp, string, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
-	if err := times.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
-		return nil, err
+	if action == "retry" {
+		r.Due = cmp.Or(r.Due, "now")
 	}
-	if err := setagain.Retry(ctx, c.Guard, op); err != nil {
-		return nil, err
+	for _, field := range [][2]string{{"due", r.Due}, {"every", r.Every}, {"cron", r.Cron}, {"time_zone", r.TimeZone}, {"catch_up", r.CatchUp}, {"until", r.Until}} {
+		if field[1] == "" {
+			continue
+		}
+		if err := appendline.ParseScheduleField(field[0], field[1], op); err != nil {
+			return nil, "", err
+		}
 	}
-	return c.appendScheduleOp(ctx, op)
+	switch {
+	case action == "edit": // it always has a plan, or it could bring back the events of a schedule that was just replaced
+		old, err := setagain.Edit(ctx, c.Guard, op)
+		return op, cmp.Or(r.Plan, service.SchedulePlan(&old, true)), err
+	case !op.Recurrence.IsZero():
+		return nil, "", invalid("only an edit changes the recurrence; use the action edit, or give only due")
+	case action == "retry":
+		return op, r.Plan, setagain.Retry(ctx, c.Guard, op)
+	case action == "move":
+		op.Action, op.RequirePending = firn.ScheduleMove, true
+		return op, r.Plan, op.Check()
+	}
+	return nil, "", invalid("the action %.20q is unknown; use move, retry or edit", action)
 }
 
 // Retry the failed schedules whose keys begin with a prefix.

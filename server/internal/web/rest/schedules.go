@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 // List pending schedules by due time, or finished schedules in the order in which they ended.
@@ -76,7 +77,13 @@ func getSchedule(ctx context.Context, c *Call) (*jsonapi.Schedule, error) {
 	// The events are written here, for the reason that list gives.
 	events, conditions := appendline.FormatScheduled(info.Writes)
 	fmt.Fprintf(c.Out, `{"events":%s,"conditions":%s`, events, conditions)
-	return nil, (&list{out: c.Out}).closeObject(jsonapi.ScheduleOf(&info))
+	return nil, (&list{out: c.Out}).closeObject(c.plannedSchedule(&info, true))
+}
+
+func (c *Call) plannedSchedule(info *firn.ScheduleInfo, mayFireAtOnce bool) jsonapi.Schedule {
+	s := jsonapi.ScheduleOf(info)
+	s.Firings, s.Plan = c.Guard.NextFirings(info), service.SchedulePlan(info, mayFireAtOnce)
+	return s
 }
 
 // Get the number of schedules, and whether they are paused.
