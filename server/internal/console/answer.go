@@ -50,7 +50,7 @@ func (p page) send(v *visit) {
 		err = t.ExecuteTemplate(&b, "top", p)
 	}
 	if err == nil {
-		err = t.ExecuteTemplate(&b, "outdated", p)
+		err = t.ExecuteTemplate(&b, "preface", p)
 	}
 	if err == nil {
 		err = t.ExecuteTemplate(&b, p.template+".html", p.data)
