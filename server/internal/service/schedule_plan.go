@@ -19,11 +19,11 @@ func SchedulePlan(s *firn.ScheduleInfo, mayFireAtOnce bool) string {
 }
 
 // NextFirings is [engine.NextFirings].
-func (g Guard) NextFirings(s *firn.ScheduleInfo) []time.Time { return engine.NextFirings(s, g.Now()) }
+func NextFirings(s *firn.ScheduleInfo, now time.Time) []time.Time { return engine.NextFirings(s, now) }
 
 // ForeseeSchedule returns what an operation would do now. The error is ErrConflict if that differs from
 // a plan, unless the plan is "". The forecast is zero if the operation was made before.
-func (g Guard) ForeseeSchedule(ctx context.Context, w firn.Write, plan string) (none engine.ScheduleForecast, _ error) {
+func ForeseeSchedule(ctx context.Context, g Guard, w firn.Write, plan string) (none engine.ScheduleForecast, _ error) {
 	writes, err := command.EncodeWrites(ctx, []firn.Write{w})
 	if err != nil {
 		return none, err
@@ -58,12 +58,12 @@ func (g Guard) ForeseeSchedule(ctx context.Context, w firn.Write, plan string) (
 
 // AppendAsPlanned is like [Guard.AppendDrafts] for one operation on a schedule, which must fit a plan.
 // Apply repeats the check for what has happened since, if the cluster's version allows that.
-func (g Guard) AppendAsPlanned(plan string) AppendFunc {
+func AppendAsPlanned(g Guard, plan string) AppendFunc {
 	if plan == "" {
 		return g.AppendDrafts
 	}
 	return func(ctx context.Context, writes ...firn.Write) (none firn.Appended, _ error) {
-		f, err := g.ForeseeSchedule(ctx, writes[0], plan)
+		f, err := ForeseeSchedule(ctx, g, writes[0], plan)
 		if err != nil {
 			return none, err
 		}

@@ -65,7 +65,7 @@ func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (
 	if c.Key.IsZero() {
 		return c.appendScheduleOp(ctx, l.Write.Schedule, plan)
 	}
-	return firstScheduleResult(c.Guard.AppendWithKey(ctx, c.Guard.AppendAsPlanned(plan), l.Write))
+	return firstScheduleResult(c.Guard.AppendWithKey(ctx, service.AppendAsPlanned(c.Guard, plan), l.Write))
 }
 
 // identify gives an operation the same id in every attempt.
@@ -80,7 +80,7 @@ func (c *Call) identify(op *firn.ScheduleOp) error {
 }
 
 func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp, plan string) (*firn.ScheduleResult, error) {
-	return firstScheduleResult(c.Guard.AppendAsPlanned(plan)(ctx, firn.Write{Schedule: op}))
+	return firstScheduleResult(service.AppendAsPlanned(c.Guard, plan)(ctx, firn.Write{Schedule: op}))
 }
 
 func firstScheduleResult(done firn.Appended, err error) (*firn.ScheduleResult, error) {
@@ -117,7 +117,7 @@ func previewSchedule(ctx context.Context, c *Call, r *jsonapi.EditScheduleReques
 		return nil, err
 	}
 	op.ID = firn.ID{} // a new one, so that it repeats nothing
-	f, err := c.Guard.ForeseeSchedule(ctx, firn.Write{Schedule: op}, plan)
+	f, err := service.ForeseeSchedule(ctx, c.Guard, firn.Write{Schedule: op}, plan)
 	if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ func getSchedule(ctx context.Context, c *Call) (*jsonapi.Schedule, error) {
 
 func (c *Call) plannedSchedule(info *firn.ScheduleInfo, mayFireAtOnce bool) jsonapi.Schedule {
 	s := jsonapi.ScheduleOf(info)
-	s.Firings, s.Plan = c.Guard.NextFirings(info), service.SchedulePlan(info, mayFireAtOnce)
+	s.Firings, s.Plan = service.NextFirings(info, c.Guard.Now()), service.SchedulePlan(info, mayFireAtOnce)
 	return s
 }
 
