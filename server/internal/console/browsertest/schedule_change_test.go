@@ -165,14 +165,21 @@ func testEditSchedule(b tab) {
 
 func testNextTile(b tab) {
 	shell(b.T, "firn schedule pause; firn schedule create overdue --due -59m --stream overdue-1 --type Due")
-	b.use(display{390, "light"})
 	b.open("schedules")
-	b.until(`(tile => {
-		const text = tile.firstChild, word = new Range();
-		return text.data.includes("overdue") && [...text.data.matchAll(/\S+/g)].every(m => {
-			word.setStart(text, m.index);
-			word.setEnd(text, m.index + m[0].length);
-			return word.getClientRects().length == 1 && word.getBoundingClientRect().right <= tile.parentElement.getBoundingClientRect().right;
-		});
-	})(document.querySelectorAll(".tile strong")[1])`)
+	b.press("#times", kb.ArrowDown)
+	b.sees(".tile time", "UTC+05:30")
+	b.sees("#summary", "overdue")
+	for _, width := range []int64{390, 320} {
+		b.use(display{width, "light"})
+		broken := eval[[]string](b, `[...document.querySelectorAll(".tile :is(strong, time)")].flatMap(({firstChild: text}) =>
+			[...text.data.matchAll(/\S+/g)].filter(m => {
+				const word = new Range(), tile = text.parentElement.closest(".tile");
+				word.setStart(text, m.index);
+				word.setEnd(text, m.index + m[0].length);
+				return word.getClientRects().length > 1 || word.getBoundingClientRect().right > tile.getBoundingClientRect().right;
+			}).map(m => m[0]))`)
+		if len(broken) > 0 {
+			b.Errorf("at %d pixels, these words are broken or cut off: %q", width, broken)
+		}
+	}
 }
