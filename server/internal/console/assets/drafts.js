@@ -12,15 +12,14 @@ const keyOfPage = () => `${prefix}${main.dataset.actor} ${location.pathname}${lo
  * on. Nothing that confirms a change is kept.
  */
 function fields() {
-  const visible = "main form:not([data-typing]) :is(textarea, input:not([type], [data-no-draft]))";
+  const visible =
+    "main form:not([data-typing]) :is(textarea, select, input:not([type], [data-no-draft]))";
   const hidden = "[data-draft] [type=hidden]:not([name=plan], [name=replace], [name=shown-to])";
-  return all(`${visible}, ${hidden}`).filter(
-    (field) => field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement,
-  );
+  return /** @type {HTMLInputElement[]} */ (all(`${visible}, ${hidden}`));
 }
 
 const typed = () =>
-  JSON.stringify(Object.fromEntries(fields().map((one) => [one.name, one.value])));
+  JSON.stringify(Object.fromEntries(fields().map((one) => [one.id || one.name, one.value])));
 
 function save() {
   try {
@@ -34,8 +33,9 @@ function restore() {
   /** @type {Record<string, string>} */
   const draft = JSON.parse(sessionStorage.getItem(key) ?? "{}");
   for (const field of fields()) {
-    if ((draft[field.name] ?? field.value) === field.value) continue;
-    field.value = draft[field.name];
+    const value = draft[field.id || field.name] ?? field.value;
+    if (value === field.value) continue;
+    field.value = value;
     field.dispatchEvent(new Event("change"));
     if (field.type !== "hidden") offerDiscard();
   }
