@@ -35,6 +35,8 @@ type page struct {
 	Title   string
 	Section string // the entry of the navigation that is marked
 	Poll    string // the address from which the script refreshes the page; "": it does not
+	Search  string // the text in the search box
+	Address string // set by send: what replaces the address of the request; "": nothing
 	Viewer  viewer // set by send
 	Local   bool   // set by send: the data may be stale
 
@@ -42,7 +44,7 @@ type page struct {
 }
 
 func (p page) send(v *visit) {
-	p.Viewer, p.Local = v.viewer, v.leaderless
+	p.Viewer, p.Local, p.Address = v.viewer, v.leaderless, v.absolute
 	var b bytes.Buffer
 	t := v.templates()
 	var err error
@@ -62,7 +64,7 @@ func (p page) send(v *visit) {
 		http.Error(v.w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	v.write(cmp.Or(p.status, http.StatusOK), htmlText, nameActorInForms(b.Bytes(), cmp.Or(p.actor, v.viewer.Name)))
+	v.write(cmp.Or(p.status, http.StatusOK), htmlText, nameActorInForms(v.nameClusterInCommands(v.unlinkDeadEnds(b.Bytes())), cmp.Or(p.actor, v.viewer.Name)))
 }
 
 // redirect is a relative address. http.Redirect would make it absolute, and

@@ -84,6 +84,9 @@ func groupConcerns(groups []jsonapi.GroupInfo) (all []concern) {
 		add := func(text string) {
 			all = append(all, concern{Text: "Group " + g.Group.Name + " " + text, Group: g.Group.Name})
 		}
+		if g.Lost != "" {
+			add("has stopped, because it has lost " + g.Lost + ".")
+		}
 		if g.Parked > 0 && g.WaitingEvents > 0 {
 			add("has " + count(g.Parked, "parked event") + ", and " + waitingEvents(g) + " waiting.")
 		} else if g.Parked > 0 {
@@ -94,7 +97,7 @@ func groupConcerns(groups []jsonapi.GroupInfo) (all []concern) {
 			lag = "about " + lag
 		}
 		switch {
-		case g.Lag == 0 || g.LagTime.Seconds() <= groupLagSecondsMax:
+		case g.Lag == 0 || g.Lost != "" || g.LagTime.Seconds() <= groupLagSecondsMax:
 		case g.Consumers == 0:
 			add("is " + lag + " behind and has no consumer.")
 		default:

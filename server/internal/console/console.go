@@ -3,6 +3,7 @@ package console
 import (
 	"errors"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testclock"
@@ -69,12 +70,12 @@ const formBytesMax = 1 << 20
 // answers the routes under /v1. providers may be nil. The caller refuses POST
 // requests from other origins.
 func New(api http.Handler, providers Providers, clock *testclock.Clock) http.Handler {
-	templates := templatesFor(clock)
+	templates, addresses := templatesFor(clock), new(atomic.Pointer[addressList])
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /console/assets/{name}", serveAsset)
 	for pattern, handle := range routes {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			serve(&visit{api: api, providers: providers, clock: clock, templates: templates, w: w, r: r}, handle)
+			serve(&visit{api: api, providers: providers, clock: clock, templates: templates, addresses: addresses, w: w, r: r}, handle)
 		})
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -92,6 +93,11 @@ func serve(v *visit, handle handler) {
 	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, formBytesMax)
 	if err := v.r.ParseForm(); err != nil {
 		errorPage(firn.Errorf(firn.ErrInvalid, "cannot parse the URL or form: %v", err)).send(v)
+		return
+	}
+	v.pinTimes()
+	if v.absolute != "" && v.r.Header.Get("X-Requested-With") == "" { // a script records the address itself
+		redirect(v.absolute).send(v)
 		return
 	}
 	v.allow(workTimeout + writeTimeout)

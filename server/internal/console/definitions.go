@@ -25,7 +25,7 @@ var definitionKinds = []definitionKind{
 	{Kind: "folds", Title: "Folds", Purpose: "Compute a stream's state from its events. Without one, the events' data is merged.",
 		Command: "firn fold create cart.yaml"},
 	{Kind: "views", Title: "Views", Purpose: "Keep a table of states, which SQL can query as of any moment.",
-		Command: "firn view suggest order > orders.yaml && firn view create orders.yaml"},
+		Command: "firn view create orders.yaml"},
 	{Kind: "upcasters", Title: "Upcasters", Purpose: "Show old events in today's shape, without changing what is stored.",
 		Command: "firn upcaster create order-shape.yaml"},
 	{Kind: "schemas", Title: "Schemas", Purpose: "Refuse new events that do not fit a JSON Schema.",
@@ -35,6 +35,7 @@ var definitionKinds = []definitionKind{
 type definition struct {
 	jsonapi.Definition
 	Categories names // none: all
+	IsByStream bool  // a view's keys are the names of its streams
 	protections
 }
 
@@ -85,11 +86,14 @@ func (n *names) UnmarshalYAML(node *yaml.Node) error {
 func (v *visit) definitions(kind string) (all []definition, err error) {
 	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+kind)
 	for _, d := range list.Definitions {
-		var source struct{ Category names }
+		var source struct {
+			Category names
+			Key      string
+		}
 		if yaml.Unmarshal(strictyaml.Normalize(d.Source), &source) != nil {
 			source.Category = names{"unknown"}
 		}
-		all = append(all, definition{d, source.Category, protectionsOf(kind, &d)})
+		all = append(all, definition{d, source.Category, source.Key == "" || source.Key == "$event.stream", protectionsOf(kind, &d)})
 	}
 	return all, err
 }

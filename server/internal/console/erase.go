@@ -17,7 +17,7 @@ type eraseView struct {
 	Accept       bool
 	ID           firn.ID // of the form, so that sending it twice erases once
 
-	Example string // a subject to try; "": none was found
+	Example *erasureExample // nil: none was found
 
 	Plan    *jsonapi.Erasure // the dry run
 	Done    *jsonapi.Erasure // what the viewer has just erased

@@ -7,6 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
@@ -17,25 +18,27 @@ type personalRule struct {
 	Replace       map[string]any
 }
 
-// exampleSubject returns a subject for which a dry run shows something, or "". It is only a help,
+type erasureExample struct{ Subject, Link string }
+
+// exampleSubject returns a subject for which a dry run shows something, or nil. It is only a help,
 // so it looks at few events, and an error means that there is none.
-func (v *visit) exampleSubject() string {
+func (v *visit) exampleSubject() *erasureExample {
 	const rulesMax, eventsMax = 3, 20
 	rules := v.replacingRules()
 	for _, rule := range rules[:min(len(rules), rulesMax)] {
 		query := params{"types": rule.Type, "backwards": true, "limit": eventsMax, "timeout": "200ms"}
 		newest, err := call[jsonapi.EventPage](v, http.MethodGet, link("/v1/events", local, query), nil)
 		if err != nil {
-			return ""
+			return nil
 		}
 		for _, e := range newest.Events {
 			i := slices.IndexFunc(e.Tags, func(tag string) bool { return strings.HasPrefix(tag, rule.Subject+":") })
-			if i >= 0 && !e.Erased {
-				return e.Tags[i]
+			if prefix, ok := v.viewer.widestPrefix(firn.RightErase, e.Stream); ok && i >= 0 && !e.Erased {
+				return &erasureExample{e.Tags[i], link("erase", params{"name": e.Tags[i], "prefix": prefix})}
 			}
 		}
 	}
-	return ""
+	return nil
 }
 
 // replacingRules returns the rules that name personal fields, as far as the viewer sees them.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,8 +19,7 @@ type overview struct {
 	Groups   []jsonapi.GroupInfo
 	Concerns []concern
 	Remarks  []remark
-	Partial  bool // the viewer's rights may hide concerns
-	AddrFlag string
+	Partial  bool           // the viewer's rights may hide concerns
 	Activity *activity      // nil: the browser has it already, or the viewer may not read
 	Trends   *clusterTrends // nil: the browser has them already, or the viewer may not see them
 	Usage    *clusterUsage  // likewise
@@ -46,11 +46,14 @@ func showOverview(v *visit) (answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), Partial: !v.viewer.seesAllConcerns(), AddrFlag: addrFlag(&cluster)}
+	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), Partial: !v.viewer.seesAllConcerns()}
 	o.noteAccess(v.r)
 	if cluster.Leader != "" && !v.viewer.NoGroups {
 		if list, err := get[jsonapi.GroupList](v, "/v1/groups", params{"timeout": "2s"}); o.loaded("Consumer groups", err) {
 			o.Groups = list.Groups
+			for _, g := range list.Groups { // groupConcerns says it, with a link
+				o.Concerns = slices.DeleteFunc(o.Concerns, func(c concern) bool { return g.Lost != "" && strings.Contains(c.Text, g.Lost) })
+			}
 			o.Concerns = append(o.Concerns, groupConcerns(list.Groups)...)
 			o.Remarks = append(o.Remarks, groupRemarks(list.Groups)...)
 		}

@@ -43,3 +43,21 @@ func (v *visit) parseStart(text string) (firn.Point, error) {
 	}
 	return point, err
 }
+
+// pointParams are the parameters that take a point, by route.
+var pointParams = map[string][]string{
+	"GET /console/stream": {"at", "compare"}, "GET /console/sql": {"at"}, "GET /console/live": {"until"},
+	"GET /console/rewind": {"to"}, "GET /console/redeliver": {"from", "to"},
+}
+
+// pinTimes replaces times such as 30d, so that the address shows the same later.
+func (v *visit) pinTimes() {
+	for _, name := range pointParams[v.r.Pattern] {
+		text := strings.TrimSpace(v.param(name))
+		if point, err := v.parsePoint(text, true); err == nil && !point.Moment().IsZero() && !times.HasDate(text) {
+			v.r.Form.Set(name, point.String())
+			v.r.URL.RawQuery = v.r.Form.Encode()
+			v.absolute = v.address()
+		}
+	}
+}

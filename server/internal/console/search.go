@@ -65,20 +65,20 @@ func showSearch(v *visit) (answer, error) {
 	s.Sections = nil
 	err := s.scan(v, longLists)
 	s.Sections = append(s.Sections, listed...)
-	return page{template: "search", Title: "Search", data: s}, err
+	return page{template: "search", Title: "Search", Search: s.Text, data: s}, err
 }
 
 // best returns the page that the text means, or "". A process often has its stream's name as its
 // correlation id or tag, so the stream comes before those.
 func (s *searchView) best() string {
 	stream := link("stream", params{"name": s.Text})
-	_, positionErr := parsePosition(s.Text)
+	isNumber := strings.Trim(s.Text, "0123456789") == "" // a position, and a part of names such as order-42
 	switch {
-	case len(s.Matches) == 0 || s.hasNamesake():
+	case len(s.Matches) == 0 || isNumber || s.hasNamesake():
 		return ""
 	case len(s.Matches) == 1:
 		return s.Matches[0].Link
-	case s.Matches[0].Link == stream && positionErr != nil:
+	case s.Matches[0].Link == stream && !strings.HasPrefix(s.Text, "@"):
 		return withParam(stream, "ambiguous", 1)
 	}
 	return ""

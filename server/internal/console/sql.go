@@ -57,7 +57,7 @@ func showSQL(v *visit) (answer, error) {
 	}
 	if result != nil {
 		s.Sort.apply(result)
-		s.Answer = newResultTable(result, s.Tables.Views, &s.sqlAddress)
+		s.Answer = newResultTable(result, v.rowLinks(result, s), &s.sqlAddress)
 		if s.Plot.Shown {
 			s.Chart = newResultChart(result, s.Plot)
 		}

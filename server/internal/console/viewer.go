@@ -31,10 +31,21 @@ func (w *viewer) may(right firn.Rights, stream string) bool {
 	return w.Admin || slices.ContainsFunc(w.rules.Allow, covers) && !slices.ContainsFunc(w.rules.Deny, covers)
 }
 
+// widestPrefix returns the shortest prefix of a stream's name under which a right covers all streams.
+func (w *viewer) widestPrefix(right firn.Rights, stream string) (string, bool) {
+	for n := range len(stream) + 1 {
+		denies := func(r firn.Rule) bool { return r.Rights&right != 0 && strings.HasPrefix(r.Prefix, stream[:n]) }
+		if w.Admin || w.may(right, stream[:n]) && !slices.ContainsFunc(w.rules.Deny, denies) {
+			return stream[:n], true
+		}
+	}
+	return "", false
+}
+
 // mayEverywhere reports whether a right covers all streams.
 func (w *viewer) mayEverywhere(right firn.Rights) bool {
-	denies := func(r firn.Rule) bool { return r.Rights&right != 0 }
-	return w.Admin || w.may(right, "") && !slices.ContainsFunc(w.rules.Deny, denies)
+	_, ok := w.widestPrefix(right, "")
+	return ok
 }
 
 // seesAllConcerns reports whether the API tells the viewer of all groups, views and schedules.

@@ -23,10 +23,12 @@ type visit struct {
 	providers Providers        // nil: there are none
 	clock     *testclock.Clock // nil: the machine's
 	templates func() *template.Template
+	addresses *atomic.Pointer[addressList] // shared by all visits
 	w         http.ResponseWriter
 	r         *http.Request
 	token     string
 	viewer    viewer
+	absolute  string                // the address, if pinTimes has changed it
 	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
 
 	leaderless bool // get reads locally

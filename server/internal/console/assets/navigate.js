@@ -48,7 +48,7 @@ export async function go(url, record, load = fetchPage) {
   if (signal.aborted) return;
   main.ariaBusy = null;
   if (!page) return;
-  history[record](null, "", url);
+  history[record](null, "", page.querySelector("main")?.dataset.address ?? url);
   shownQuery = location.search;
   showRegions(page);
   setText("#status", all("[data-announce]")[0]?.dataset.announce ?? "");

@@ -6,6 +6,7 @@ require (
 	github.com/chromedp/cdproto v0.162.8
 	github.com/chromedp/chromedp v0.25.0
 	github.com/firndb/firn v0.0.0
+	golang.org/x/net v0.65.0
 )
 
 require (
