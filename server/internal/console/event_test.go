@@ -46,12 +46,13 @@ func testSearch(u user) {
 	id := firn.NewID()
 	p := u.append("found-1", firn.Draft{ID: id, Type: "Sought", CorrelationID: "talk 7", CausationID: "command 7", Tags: []string{"room:7"}})
 	for text, address := range map[string]string{
-		" found-1 ": "stream?name=found-1", id.String(): eventPage(p), fmt.Sprint(p): eventPage(p), fmt.Sprint("@", p): eventPage(p),
+		" found-1 ": "stream?name=found-1", id.String(): eventPage(p), fmt.Sprint("@", p): eventPage(p),
 		"room:7": "related?tag=room%3A7",
 		"talk 7": "related?correlation=talk+7", "command 7": "related?causation=command+7",
 	} {
 		u.get("search?q=" + url.QueryEscape(text)).leadsTo(address)
 	}
+	u.get(fmt.Sprint("search?q=", p)).follow("The event at this position").has("Sought")
 	u.write(fmt.Sprint(p), "{}")
 	u.get(fmt.Sprint("search?q=", p)).has("The stream of this name", "The event at this position")
 	for _, text := range []string{"missing", "99999999", "%00", firn.NewID().String(), strings.Repeat("y", 600)} {

@@ -20,14 +20,14 @@ func (v *visit) unlinkDeadEnds(page []byte) []byte {
 	return eventsLink.ReplaceAllFunc(page, func(attributes []byte) []byte {
 		found := eventsLink.FindStringSubmatch(string(attributes))
 		query, _ := url.ParseQuery(html.UnescapeString(found[2])) // a malformed parameter is left out
-		stream := html.UnescapeString(found[3])
+		stream, category := html.UnescapeString(found[3]), query.Get("category")
 		if found[1] == "stream" {
 			stream = query.Get("name")
 		}
-		if v.viewer.NoEvents || stream != "" && !v.viewer.may(firn.RightRead, stream) {
+		switch w := &v.viewer; {
+		case w.NoEvents, stream != "" && !w.may(firn.RightRead, stream), category != "" && !w.maySome(firn.RightRead, category+"-"):
 			return nil
-		}
-		if found[4] != "" {
+		case found[4] != "":
 			if _, err := getOptional[jsonapi.Stream](v, "/v1/stream", local, params{"stream": stream}); isAny(err, firn.ErrNotFound) {
 				return nil
 			}

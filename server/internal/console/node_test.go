@@ -21,7 +21,7 @@ func TestConsole(t *testing.T) {
 	t.Parallel()
 	cluster := servertest.Start(t, 1)
 	admin := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
-	admin.get("").has("No events yet", "firn up --example", "--keep-time --addr "+cluster.Address(0))
+	admin.get("").has("No events yet", "firn up --example", "firn --addr "+cluster.Address(0)+" import")
 	admin.get("live").has("Waiting for events")
 	admin.get("streams").has("No streams to show")
 

@@ -54,7 +54,7 @@ func groupRemarks(groups []jsonapi.GroupInfo) (all []remark) {
 	var idle, behind []string
 	for _, g := range groups {
 		switch {
-		case g.Consumers > 0 || g.ProgressHidden:
+		case g.Consumers > 0 || g.ProgressHidden || g.Lost != "":
 		case g.Lag == 0:
 			idle = append(idle, g.Group.Name)
 		case g.LagTime.Seconds() <= groupLagSecondsMax:

@@ -55,7 +55,7 @@ func TestReview(t *testing.T) {
 	}))
 
 	form := u.get(definition).has(managed).lacks("changed since").follow("Edit").has(managed)
-	asked := form.submit("source", wrong, "do", "save").has(managed, "1 harmful effect", "86340", "113714", "firn fold rollback wallet 1")
+	asked := form.submit("source", wrong, "do", "save").has(managed, "1 harmful effect", "86340", "113714", " fold rollback wallet 1")
 	asked.submit("do", "edit").has(managed, "+=", "Try it")
 	asked.submit("do", "confirm").is(http.StatusConflict).has("not accepted all", "Accept states:fold/wallet", "Save anyway")
 	asked.confirm("source", wrong+"# unseen").is(http.StatusConflict).has(stalePlan)
@@ -84,7 +84,7 @@ func TestReview(t *testing.T) {
 	slow := httptest.NewServer(console.New(api, nil, nil))
 	defer slow.Close()
 	u.base = slow.URL + "/console/"
-	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", "firn fold delete product", "product: 60%")
+	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", " fold delete product", "product: 60%")
 	asked.check(strings.Count(asked.html, "<main") == 1 && !strings.Contains(asked.html, `value="confirm"`), "one page, which cannot be confirmed")
 }
 

@@ -19,8 +19,8 @@ func testSchedules(u user) {
 	u.must(nil, u.db.PauseSchedules(u.Context()))
 	u.must(u.db.Append(u.Context(), writes...))
 
-	list := u.get("").has("Schedules are paused").follow("Open schedules").has("firn schedule resume", "2 hours overdue", "in 4 days").lacks("alarm/59")
-	list.follow(odd).has("Rang", "alarm-2", "firn schedule delete -- '"+odd+"'")
+	list := u.get("").has("Schedules are paused").follow("Open schedules").has(" schedule resume", "2 hours overdue", "in 4 days").lacks("alarm/59")
+	list.follow(odd).has("Rang", "alarm-2", " schedule delete -- '"+odd+"'")
 	list.follow("More schedules").has("alarm/59").lacks("alarm/01")
 	u.get("schedules?prefix=alarm/5&order=key").has("alarm/59").lacks("alarm/01")
 	u.get("schedules?state=late").is(http.StatusBadRequest)

@@ -67,7 +67,9 @@ func (v *visit) tables(at string) (l tableList, err error) {
 	if len(latest.Events) > 0 {
 		category = firn.Category(latest.Events[0].Stream)
 	}
-	l.Suggest = streamCommand(category, "view", "suggest") + " > view.yaml"
+	if _, readsAll := v.viewer.widestPrefix(firn.RightRead, category+"-"); readsAll {
+		l.Suggest = streamCommand(category, "view", "suggest") + " > view.yaml"
+	}
 	return l, ignore(err, firn.ErrForbidden)
 }
 

@@ -52,7 +52,7 @@ func testSQL(u user) {
 		list = list.poll()
 	}
 	list.has("up to date", "sum decimal", "loans_history", "_until integer").lacks("No views yet")
-	all := list.follow("loans").has("2 rows", "loan-1 200.20 <script>", odd+" 5.00 NULL", `firn sql 'SELECT * FROM "loans" LIMIT 100'`)
+	all := list.follow("loans").has("2 rows", "loan-1 200.20 <script>", odd+" 5.00 NULL", ` sql 'SELECT * FROM "loans" LIMIT 100'`)
 	all.check(!strings.Contains(all.html, "<script>") && strings.Contains(all.html, `<td class="number"><bdi>200.20`), "text as text, numbers at the right")
 	all.follow(odd).has(odd, "1 event")
 
@@ -96,7 +96,7 @@ func testSQL(u user) {
 
 	other := u.addUser("no-loans", firn.UserChange{Role: firn.RoleRead, Streams: &[]string{"rent-"}})
 	u.write("rent-1", "{}")
-	other.get("sql").has("No views yet", "firn view suggest rent").lacks("loans_history")
+	other.get("sql").has("No views yet", " view suggest rent").lacks("loans_history")
 	other.get(sqlPage("SELECT * FROM loans")).lacks("200.20")
 	other.get(sqlPage("SELECT stream FROM events")).has("1 row", "rent-1")
 }

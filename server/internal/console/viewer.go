@@ -31,6 +31,12 @@ func (w *viewer) may(right firn.Rights, stream string) bool {
 	return w.Admin || slices.ContainsFunc(w.rules.Allow, covers) && !slices.ContainsFunc(w.rules.Deny, covers)
 }
 
+// maySome reports whether a right covers any streams with a prefix.
+func (w *viewer) maySome(right firn.Rights, prefix string) bool {
+	isWithin := func(r firn.Rule) bool { return strings.HasPrefix(r.Prefix, prefix) && w.may(right, r.Prefix) }
+	return w.may(right, prefix) || slices.ContainsFunc(w.rules.Allow, isWithin)
+}
+
 // widestPrefix returns the shortest prefix of a stream's name under which a right covers all streams.
 func (w *viewer) widestPrefix(right firn.Rights, stream string) (string, bool) {
 	for n := range len(stream) + 1 {

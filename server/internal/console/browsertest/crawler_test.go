@@ -162,7 +162,7 @@ func (c *crawler) offerForm(from *url.URL, form *html.Node) {
 		}
 	}
 	if action == "redeliver" { // it needs any one of its fields
-		fields.Set("streams", "order-7")
+		fields.Set("from", "start")
 	}
 	if len(buttons) == 0 && has(form, "role", "search") {
 		buttons = append(buttons, form)

@@ -45,6 +45,7 @@ func TestLinks(t *testing.T) {
 	tenant := createUser(t, "tenant --allow read,append,consume,erase:order- --allow read,erase:customer-")
 	visit("admin", admin, everything...)
 	visit("tenant", tenant, "stream", "parked", "erase", "firn sql")
+	visit("tenant with some rows", createUser(t, "rows --force --allow read,consume:order-59"), "stream", "firn sql")
 	visit("reader", createUser(t, "reader --role read"), "stream", "group", "firn sql")
 	visit("consumer", createUser(t, "consumer --allow consume:order-"), "group", "parked")
 	visit("appender", createUser(t, "appender --allow append:order-"), "schedule", "firn schedule show")

@@ -7,7 +7,7 @@ import (
 
 func testSQL(b tab) {
 	b.open("sql")
-	b.sees("#results", "firn view suggest")
+	b.sees("#results", " view suggest")
 	b.audit("sql-empty")
 	shell(b.T, "firn view suggest order | firn view create - --wait")
 	run(b, chromedp.Reload())

@@ -2,6 +2,7 @@ package browsertest
 
 import (
 	"encoding/pem"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -26,10 +27,12 @@ import (
 func testProxyOverTLS(b tab, token string) {
 	node, err := url.Parse(strings.TrimSuffix(b.direct, "/console/"))
 	must(b.T, err)
-	proxy := httptest.NewTLSServer(http.StripPrefix(pathPrefix, testenv.BufferRequests(&httputil.ReverseProxy{
+	proxy := httptest.NewUnstartedServer(http.StripPrefix(pathPrefix, testenv.BufferRequests(&httputil.ReverseProxy{
 		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(node) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	})))
+	proxy.Config.ErrorLog = log.New(b.Output(), "", 0) // Chromium refuses the certificate once on each connection
+	proxy.StartTLS()
 	defer proxy.Close()
 	defer proxy.CloseClientConnections()
 	_, err = chromedp.Call(b.ctx, security.SetIgnoreCertificateErrors, security.SetIgnoreCertificateErrorsParams{Ignore: true})

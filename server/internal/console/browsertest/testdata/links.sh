@@ -16,7 +16,7 @@ firn append note-1 --type Noted --data '{}'
 firn append memo-1 --type Noted --data '{}'
 firn delete note-1 --yes
 firn delete memo-1 --yes
-firn clock advance 1m
+firn clock advance 25h # for a day, a scavenge doubts the time since the shop's last event
 firn scavenge
 
 # A query is refused during the first build of its view.
