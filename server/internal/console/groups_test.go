@@ -40,7 +40,8 @@ func testRedeliver(u user) {
 		u.get(form + mistake).is(http.StatusBadRequest).has("Count the events")
 	}
 	u.get(form + "types=Other").has("No event of this group matches")
-	u.get(fmt.Sprint(form, "streams=again-1%0D%0Aagain-2&from=1h&to=@", last-2)).has("Deliver 1 event to again?")
+	pinned := u.get(fmt.Sprint(form, "streams=again-1%0D%0Aagain-2&from=1h&to=@", last-2)).Header.Get("Location")
+	u.get(pinned).has("Deliver 1 event to again?")
 	counted := u.get(form+"where=.n+>+1").has("Deliver 2 events to again?", "2 handled")
 	counted.submit("through", "").has("Deliver 2 events to again?")
 	u.write("again-2", `{"n":4}`)

@@ -34,9 +34,9 @@ func (v *visit) rowLinks(r *jsonapi.SQLResult, s *sqlPage) *rowLinks {
 			continue
 		}
 		isByStream := func(d definition) bool {
-			return d.Name == view.Name && uint64(d.Version) == used.Version && d.IsByStream
+			return d.Name == view.Name && d.Version == used.Version && d.IsByStream
 		}
-		lacksVersion := strings.Contains(query, view.Name+"_history") && !slices.Contains(r.Columns, "_from")
+		lacksVersion := strings.Contains(query, strings.ToLower(view.Name)+"_history") && !slices.Contains(r.Columns, "_from")
 		l.plain["_key"] = l.plain["_key"] || lacksVersion || !slices.ContainsFunc(defined, isByStream)
 		for _, own := range view.Columns {
 			l.plain[own.Name] = true

@@ -33,9 +33,6 @@ type step struct {
 	text     string
 }
 
-// linksPerKind bounds the work, because most of the shop's orders are alike.
-const linksPerKind = 2
-
 // crawl returns the names of the pages and commands that it has reached.
 func crawl(t *testing.T, console, token string) map[string]bool {
 	c := crawler{T: t, token: token, seen: map[string]bool{}, taken: map[string]int{}}
@@ -93,17 +90,18 @@ func (c *crawler) get(s step) (*url.URL, *html.Node) {
 	return nil, nil
 }
 
+// offer takes the first links of each kind on each kind of page, because most of the shop's orders are alike.
 func (c *crawler) offer(from *url.URL, address string, n *html.Node) {
 	to, err := from.Parse(address)
 	must(c.T, err)
 	to.Fragment = ""
-	kind := path.Base(from.Path) + " " + kindOf(to)
+	kind, most := path.Base(from.Path)+" "+kindOf(to), 1
 	if isInResult(n) {
-		kind += " " + from.Query().Get("q")
+		kind, most = kind+" "+from.Query().Get("q"), 2
 	} else if name := to.Query().Get("name"); path.Base(to.Path) == "stream" {
 		kind += " " + strings.TrimRight(name, "0123456789")
 	}
-	if c.seen[to.String()] || c.taken[kind] >= linksPerKind && !isListed(to) {
+	if c.seen[to.String()] || c.taken[kind] >= most && !isListed(to) {
 		return
 	}
 	c.seen[to.String()] = true

@@ -3,6 +3,7 @@ package browsertest
 import (
 	"encoding/json"
 	"net/url"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -60,45 +61,47 @@ func createUser(t *testing.T, arguments string) (token string) {
 }
 
 func testRowLinks(b tab) {
-	query := func(sql string) { b.open("sql?q=" + url.QueryEscape(sql)) }
-	for _, sql := range []string{
-		"SELECT _key FROM order_lines LIMIT 1", "SELECT _key, stream, position FROM lookalikes LIMIT 1", "SELECT _key FROM orders_history LIMIT 1",
-		"SELECT l._key FROM order_lines l JOIN orders o ON o._key = l.order_key LIMIT 1",
+	b.open("sql?q=" + url.QueryEscape("SELECT _key, _from FROM orders_history WHERE _key = 'order-7' ORDER BY _from LIMIT 1"))
+	b.activate("#grid a")
+	b.sees("#main", "State after OrderPlaced")
+
+	const links = `fetch("sql?q=" + encodeURIComponent(%q)).then(r => r.text())
+		.then(page => [...Document.parseHTMLUnsafe(page).getElementById("grid").querySelectorAll("a")].map(a => a.getAttribute("href")).join())`
+	for sql, want := range map[string]string{
+		"SELECT _key FROM orders WHERE _key = 'order-7'":                                 "stream?name=order-7",
+		"SELECT stream, position FROM events WHERE stream = 'customer-1' LIMIT 1":        "stream?name=customer-1,event?position=",
+		"SELECT _key FROM order_lines LIMIT 1":                                           "",
+		"SELECT _key, stream, position FROM lookalikes LIMIT 1":                          "",
+		"SELECT _key FROM orders_history LIMIT 1":                                        "",
+		"SELECT l._key FROM order_lines l JOIN orders o ON o._key = l.order_key LIMIT 1": "",
 	} {
-		query(sql)
-		if links := eval[int](b, `document.getElementById("grid").querySelectorAll("a").length`); links > 0 {
-			b.Errorf("%s has %d links", sql, links)
+		if got := eval[string](b, links, sql); !strings.HasPrefix(got, want) || want == "" && got != "" {
+			b.Errorf("%s has the links %q; want %q", sql, got, want)
 		}
 	}
-	query("SELECT _key FROM orders WHERE _key = 'order-7'")
-	b.activate("#grid a")
-	b.sees("h1", "order-7")
-	query("SELECT _key, _from FROM orders_history WHERE _key = 'order-7' ORDER BY _from LIMIT 1")
-	b.activate("#grid a")
-	b.sees("#as-of", "revision 0")
 }
 
 func testRelativeTimes(b tab) {
-	const isAbsolute = `/^\d{4}-.*Z$/.test(new URLSearchParams(location.search).get(%q))`
+	const isAbsolute = `/^\d{4}-.*Z$/.test(new URL(%s).searchParams.get(%q))`
+	b.open("stream?name=order-7&at=30d")
+	b.until(isAbsolute, "location", "at")
 	for address, name := range map[string]string{
-		"stream?name=order-7&at=30d": "at", "stream?name=order-7&compare=yesterday": "compare", "sql?q=SELECT+1&at=30d": "at",
+		"stream?name=order-7&compare=yesterday": "compare", "sql?q=SELECT+1&at=30d": "at",
 		"live?until=2h": "until", "rewind?group=shipping&to=30d": "to", "redeliver?group=shipping&from=30d": "from",
 	} {
-		b.open(address)
-		if !eval[bool](b, isAbsolute, name) {
-			b.Errorf("%s has become %s", address, eval[string](b, "location.href"))
+		if final := eval[string](b, `fetch(%q).then(r => r.url)`, address); !eval[bool](b, isAbsolute, strconv.Quote(final), name) {
+			b.Errorf("%s has become %s", address, final)
 		}
 	}
-	b.open("stream?name=order-7")
-	b.press("#at", "30d"+kb.Enter)
-	b.until(isAbsolute+` && location.pathname.startsWith(%q)`, "at", pathPrefix)
+	b.press("#compare", "60d"+kb.Enter)
+	b.until(isAbsolute+` && location.pathname.startsWith(%q)`, "location", "compare", pathPrefix)
 	b.open("live")
 	b.press("#until", "2h")
-	b.until(isAbsolute+` && document.activeElement.value == "2h"`, "until")
+	b.until(isAbsolute+` && document.activeElement.value == "2h"`, "location", "until")
 }
 
 func testSearchForNumber(b tab) {
-	b.open("streams")
+	b.open("groups")
 	b.press("#search", "42"+kb.Enter)
 	b.sees(".meanings", "The event at this position")
 	b.until(`document.querySelector('main a[href="stream?name=order-42"]') && search.value == "42"`)
