@@ -88,7 +88,7 @@ func testCommandsOverTLS(t *testing.T) {
 		"--listen", "127.0.0.1:"+*port, "--peer", peer, "--http", address, "--bootstrap", "n1="+peer)
 	serve.Cancel = func() error { return serve.Process.Signal(os.Interrupt) }
 	must(t, serve.Start())
-	t.Cleanup(func() { serve.Wait() })
+	t.Cleanup(func() { _ = serve.Wait() }) // it reports the cancellation
 
 	authority, cert, key := filepath.Join(dir, "ca.crt"), filepath.Join(dir, "user-ada.crt"), filepath.Join(dir, "user-ada.key")
 	shell(t, `export FIRN_TLS_CA="$1" FIRN_TLS_CERT="$2" FIRN_TLS_KEY="$3"
