@@ -35,6 +35,7 @@ type page struct {
 	Title   string
 	Section string // the entry of the navigation that is marked
 	Poll    string // the address from which the script refreshes the page; "": it does not
+	Search  string // the text in the search box
 	Viewer  viewer // set by send
 	Local   bool   // set by send: the data may be stale
 
@@ -46,7 +47,7 @@ type page struct {
 }
 
 func (p page) send(v *visit) {
-	p.Viewer, p.Local = v.viewer, v.leaderless
+	p.Viewer, p.Local, p.Address = v.viewer, v.leaderless, cmp.Or(p.Address, v.absolute)
 	if v.outcome() != "" {
 		p.Address = v.addressWithoutOutcome()
 	}
@@ -69,7 +70,7 @@ func (p page) send(v *visit) {
 		http.Error(v.w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	v.write(cmp.Or(p.status, http.StatusOK), htmlText, nameActorInForms(b.Bytes(), cmp.Or(p.actor, v.viewer.Name)))
+	v.write(cmp.Or(p.status, http.StatusOK), htmlText, nameActorInForms(v.nameClusterInCommands(v.unlinkDeadEnds(b.Bytes())), cmp.Or(p.actor, v.viewer.Name)))
 }
 
 // redirect is a relative address. http.Redirect would make it absolute, and
