@@ -53,14 +53,11 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	st := state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime}
-	for first, err := range x.Subscribe(ctx, x.allStreams()) {
-		if err != nil {
-			return Result{}, err
-		} else if first.Mark != nil {
-			st.Beginning = first.Mark.Began
-		}
-		break
+	st := state{Format: stateFormat, History: head.History, Selection: selectionOf(&x.Query), Began: x.HeadTime, Next: head.At + 1}
+	if mark, err := x.firstMark(ctx, x.allStreams()); err != nil {
+		return Result{}, err
+	} else if mark != nil {
+		st.Beginning = mark.Began
 	}
 	st, err = openState(ctx, x.Bucket, st)
 	if err != nil {
@@ -75,12 +72,12 @@ func (x *Export) Run(ctx context.Context) (Result, error) {
 	}
 	defer seg.release()
 	r := Result{History: st.History, began: st.Began, query: x.Query}
-	for st.Through < head.At {
+	for st.Through < head.At && (st.Through > 0 || x.hasReachedFrom(ctx, head)) {
 		seg.reset(st.Through)
 		if err := x.fill(ctx, &st, seg, head, 0); err != nil {
 			return r, err
 		}
-		if seg.through <= seg.after || seg.events == 0 && x.seeksStart(seg) {
+		if seg.through <= seg.after {
 			break
 		}
 		if err := x.settle(ctx, &st, seg, head); err != nil {
@@ -143,9 +140,22 @@ func (x *Export) checkThrough(ctx context.Context, st *state) error {
 	return nil
 }
 
-// seeksStart reports whether the segment begins at the query's From, which the store may not have reached.
-func (x *Export) seeksStart(seg *segment) bool {
-	return seg.after == 0 && x.Query.From.Kind() > firn.PointStart
+// firstMark returns the mark with which a subscription begins, or nil if it begins with an event.
+func (x *Export) firstMark(ctx context.Context, q firn.Query) (*firn.Mark, error) {
+	for m, err := range x.Subscribe(ctx, q) {
+		return m.Mark, err
+	}
+	return nil, ctx.Err()
+}
+
+// hasReachedFrom reports whether the first segment can be written. Later ones begin where it ends.
+func (x *Export) hasReachedFrom(ctx context.Context, head firn.Mark) bool {
+	from := x.Query.From
+	if from.Kind() == firn.PointRevision { // a read cannot tell this of a deleted stream
+		_, err := x.firstMark(ctx, firn.Query{Stream: x.Query.Stream, From: from, Raw: true, Consistency: x.Query.Consistency})
+		return !errors.Is(err, firn.ErrOtherHistory) // fill meets any other error again
+	}
+	return from.Position() <= head.At && !from.Moment().After(head.Time)
 }
 
 // follow is like Read up to a position. As a subscription that resumes, it also gets the events that
@@ -172,13 +182,16 @@ func (x *Export) follow(ctx context.Context, q firn.Query, end firn.Position) it
 func (x *Export) fill(ctx context.Context, st *state, seg *segment, head firn.Mark, through firn.Position) error {
 	q := x.Query // its Bound stays: a read of the past would show streams that were deleted since
 	q.History, q.Mark = head.History, new(firn.Mark)
-	if !x.seeksStart(seg) {
+	if seg.after > 0 || q.From.Kind() <= firn.PointStart {
 		q.From = firn.PositionPoint(seg.after + 1)
+	} else if q.From.Kind() == firn.PointEnd {
+		q.From = st.end()
 	}
 	events := x.Read(ctx, q)
 	endsBeforeFirstRun := !q.Bound.IsZero() && !head.Time.After(st.Began) // only a read shows what was visible then
-	if !x.OnlyReads && !endsBeforeFirstRun && !x.seeksStart(seg) {
-		q.Began = st.Beginning
+	if !x.OnlyReads && !endsBeforeFirstRun {
+		// Without a beginning, a subscription from a time would start anew. Position 1 hides nothing.
+		q.Began = cmp.Or(st.Beginning, firn.Beginning{Position: 1, Time: head.Time})
 		if q.Bound.IsZero() {
 			head.At = max(head.At, through)
 		}
@@ -194,6 +207,9 @@ func (x *Export) fill(ctx context.Context, st *state, seg *segment, head firn.Ma
 		if through > 0 && e.Position > through {
 			seg.through = through
 			return seg.endFile()
+		}
+		if x.Query.From.Kind() == firn.PointRevision && e.Revision < x.Query.From.Revision() {
+			continue // the first segment has ended before the stream reached it
 		}
 		if e.Fault != nil {
 			return fmt.Errorf("the event at position %d of stream %q could not be upcast: %w; correct the upcaster and export again", e.Position, e.Stream, e.Fault)

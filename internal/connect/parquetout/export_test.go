@@ -277,3 +277,88 @@ func TestMayHold(t *testing.T) {
 		}
 	}
 }
+
+func TestExportFromAPointMissesNothing(t *testing.T) {
+	// The first run sees a-1 up to revision 0. Revision 2 is the first that is selected.
+	began := newWorld(t).now
+	for _, hasHidden := range []bool{false, true} {
+		before := firn.Position(1)
+		if hasHidden {
+			before = 3
+		}
+		for name, q := range map[string]firn.Query{
+			"time":     {All: true, From: firn.MomentPoint(began.Add(3 * time.Hour))},
+			"position": {All: true, From: firn.PositionPoint(before + 3)},
+			"revision": {Stream: "a-1", From: firn.RevisionPoint(2)},
+			"end":      {All: true, From: firn.EndPoint()},
+		} {
+			for _, life := range []firn.Life{firn.Delete{}, firn.Truncate{Before: 3}} {
+				t.Run(fmt.Sprintf("%s/%T/%t", name, life, hasHidden), func(t *testing.T) {
+					w, q := newWorld(t), q
+					if hasHidden {
+						w.append("b-1", 0)
+						w.change("b-1", firn.Delete{})
+					}
+					w.append("a-1", time.Hour)
+					if name != "end" { // for which the second run is the first
+						must(w.export(q).Run(t.Context()))
+					}
+					w.append("a-1", time.Hour)
+					w.change("a-1", firn.Truncate{Before: 2})
+					must(w.export(q).Run(t.Context()))
+					w.append("a-1", time.Hour)
+					w.change("a-1", life)
+
+					want := []int64{int64(before + 3)}
+					if life != (firn.Delete{}) {
+						if _, err := w.export(q).Run(t.Context()); !errors.Is(err, firn.ErrMissed) {
+							t.Fatalf("got %v, want missed", err)
+						}
+						accepting := w.export(q)
+						accepting.Query.AcceptMissed, want = true, nil
+						must(accepting.Run(t.Context()))
+					}
+					must(w.export(q).Run(t.Context()))
+					if _, positions := w.exported(); !slices.Equal(positions, want) {
+						t.Errorf("exported %v, want %v", positions, want)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestInterruptedExportFromTheEnd(t *testing.T) {
+	for _, isOfFirn06 := range []bool{false, true} {
+		w, q := newWorld(t), firn.Query{All: true, From: firn.EndPoint()}
+		w.append("a-1", time.Second)
+		x := w.export(q)
+		x.Bucket = stepped{w.bucket, func() bool { _, err := loadState(t.Context(), w.bucket); return err != nil }}
+		if _, err := x.Run(t.Context()); !errors.Is(err, errKilled) {
+			t.Fatal(err)
+		}
+		if st := must(loadState(t.Context(), w.bucket)); isOfFirn06 {
+			st.Next, w.now = 0, w.now.Add(time.Microsecond)
+			must(0, st.save(t.Context(), w.bucket))
+		}
+		w.append("a-1", 0)
+		must(w.export(q).Run(t.Context()))
+		if _, positions := w.exported(); !slices.Equal(positions, []int64{2}) {
+			t.Errorf("of Firn 0.6: %t; exported %v", isOfFirn06, positions)
+		}
+	}
+}
+
+func TestExportFromARevisionAfterItsBound(t *testing.T) {
+	w, q := newWorld(t), firn.Query{Stream: "a-1", From: firn.RevisionPoint(2)}
+	for range 3 {
+		w.append("a-1", time.Second)
+	}
+	bounded := w.export(q)
+	bounded.Query.Bound = firn.PositionPoint(1)
+	must(bounded.Run(t.Context()))
+	must(w.export(q).Run(t.Context()))
+	if _, positions := w.exported(); !slices.Equal(positions, []int64{3}) {
+		t.Errorf("exported %v", positions)
+	}
+}

@@ -33,11 +33,20 @@ type state struct {
 	Began     time.Time `json:"began"` // of the store's last event before the first run
 
 	Beginning firn.Beginning `json:"beginning,omitzero"` // of the first run's subscription
+	Next      firn.Position  `json:"next,omitzero"`      // after the first run's head; Firn 0.6 leaves it out
 
 	// All selected events up to Through are in files. A slow run may set it back. The next run then
 	// writes the same segments again, under the same names.
 	Through     firn.Position `json:"through"`
 	ThroughTime time.Time     `json:"through_time,omitzero"` // of the event there; Firn 0.5 leaves it out
+}
+
+// end returns the point that the store's end was for the first run.
+func (s *state) end() firn.Point {
+	if s.Next == 0 {
+		return firn.MomentPoint(s.Began.Add(time.Microsecond))
+	}
+	return firn.PositionPoint(s.Next)
 }
 
 // openState returns the state of the export in a bucket, which must fit want. In an empty bucket it
