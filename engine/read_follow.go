@@ -66,8 +66,9 @@ type Follower struct {
 type Followed struct {
 	record.Stored
 	Revision uint64
-	Change   bool // it is returned because it records a change of life
-	End      bool // it is the last event of its append
+	Change   bool   // it is returned because it records a change of life
+	End      bool   // it is the last event of its append
+	typ      []byte // as stored
 
 	// Missed ends a follower from [Engine.FollowOwed] at this event, which has no bytes.
 	Missed *firn.Error
@@ -295,7 +296,7 @@ func (f *Follower) appendWanted(out []Followed, found *lookup.Event) ([]Followed
 	if !change && (!f.types.wants(d.Type) || !f.matching.Matches(found.Stream, &d) || f.stream != "" && uint64(n.Revision) < f.revision) {
 		return out, nil
 	}
-	event.Change, event.End = change, n.Index+1 == n.Count
+	event.Change, event.End, event.typ = change, n.Index+1 == n.Count, d.Type
 	return append(out, event), nil
 }
 

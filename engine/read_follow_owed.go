@@ -26,17 +26,18 @@ import (
 // owed is what a follower from [Engine.FollowOwed] keeps.
 type owed struct {
 	began   firn.Beginning
-	counts  func(stream string) bool // reports whether its missed events end the subscription
-	expired skipper                  // as of began
+	counts  func(stream, typ string) bool // reports whether such a missed event ends the subscription
+	expired skipper                       // as of began
 
 	// A follower that was opened below VersionHolds has no beginning, so it must reach the head first.
 	inForce, wasAtHead bool
 }
 
 // FollowOwed is like Follow, with the rules of [firn.Store.Subscribe] for hidden events. anew gives the
-// follower its beginning; otherwise it has that of the query. Only the events of readable streams can be
-// missed. Below [command.VersionHolds], it returns only visible events.
-func (e *Engine) FollowOwed(q firn.Query, anew bool, now time.Time, readable func(stream string) bool) (*Follower, error) {
+// follower its beginning; otherwise it has that of the query. An event can be missed only if
+// counts accepts its stream and stored type; "" is any type. Below [command.VersionHolds], the follower
+// returns only visible events.
+func (e *Engine) FollowOwed(q firn.Query, anew bool, now time.Time, counts func(stream, typ string) bool) (*Follower, error) {
 	f, err := e.Follow(q)
 	s := e.store.State()
 	if err != nil {
@@ -44,7 +45,7 @@ func (e *Engine) FollowOwed(q firn.Query, anew bool, now time.Time, readable fun
 	}
 	f.owed = &owed{
 		began: q.Began, inForce: s.Version >= command.VersionHolds,
-		counts:  func(stream string) bool { return !q.AcceptMissed && readable(stream) },
+		counts:  func(stream, typ string) bool { return !q.AcceptMissed && counts(stream, typ) },
 		expired: newSkipper(e, selection{scope: f.scan.scope}, false),
 	}
 	f.owed.expired.wasted = math.MaxInt32 // a jump is always cheaper than the search
@@ -85,7 +86,7 @@ func (o *owed) mayMissAfter(s *lookup.State, p firn.Position) bool {
 // missedEnd returns the revision below which a stream's events are missed, if they are owed.
 func (o *owed) missedEnd(l *lookup.Reader, stream string) (firn.Revision, error) {
 	_, life, err := l.Life(stream, l.State.Progress.Head)
-	if isTombstoned := life != nil && life.Tombstoned > 0; isTombstoned || err != nil || !o.counts(stream) {
+	if isTombstoned := life != nil && life.Tombstoned > 0; isTombstoned || err != nil || !o.counts(stream, "") {
 		return 0, err
 	}
 	end, err := l.FirstVisible(stream, removedAsOf(l.State))
@@ -205,11 +206,16 @@ func (f *Follower) maySelect(e *lookup.Event, remnants *keys.Removed) (bool, err
 		return false, nil
 	}
 	if e.Stored != nil {
-		return isWanted(e, &f.types, f.matching)
+		d, err := record.ParseDraft(e.Client)
+		if err != nil {
+			return false, keys.DamagedRecord(&e.Node, e.Stream, err)
+		}
+		return f.types.wants(d.Type) && f.matching.Matches(e.Stream, &d) && f.owed.counts(e.Stream, string(d.Type)), nil
 	}
 	typ := remnants.Events[uint64(e.Node.Revision)-remnants.First].Type
 	hasType := func(item match.Item) bool {
 		return len(item.StoredTypes) == 0 || slices.Contains(item.StoredTypes, typ)
 	}
-	return typ == "" || f.types.wants([]byte(typ)) && (f.matching == nil || slices.ContainsFunc(f.matching.Items, hasType)), nil
+	mayMatch := f.matching == nil || slices.ContainsFunc(f.matching.Items, hasType)
+	return typ == "" || f.types.wants([]byte(typ)) && mayMatch && f.owed.counts(e.Stream, typ), nil
 }

@@ -92,7 +92,7 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 		case e.Change || !hidden[i]:
 			err = f.engine.UpdateErased(&e.Stored)
 			visible = append(visible, *e)
-		case f.isOwed():
+		case f.isOwed() && f.owed.counts(e.Stream, string(e.typ)):
 			err = f.engine.store.WithReader(context.Background(), s, func(l *lookup.Reader) error {
 				end, err := f.owed.missedEnd(l, e.Stream)
 				if end > 0 {

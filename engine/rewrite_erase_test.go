@@ -243,7 +243,7 @@ func TestPausedReadersGetReplacement(t *testing.T) {
 		for _, q := range []firn.Query{{Stream: "person-1"}, {All: true}, {Category: "person", Backwards: true}, {Types: []string{"Named"}, All: true}} {
 			s := openScheduling(t)
 			s.people(70)
-			f, err := s.Engine().FollowOwed(firn.Query{Stream: q.Stream, All: q.Stream == ""}, true, s.now, func(string) bool { return true })
+			f, err := s.Engine().FollowOwed(firn.Query{Stream: q.Stream, All: q.Stream == ""}, true, s.now, func(_, _ string) bool { return true })
 			s.must(err)
 			batch, err := f.Next(t.Context(), s.now)
 			s.must(err)

@@ -81,7 +81,7 @@ type Stored struct {
 	TypesBetween []string    // likewise
 	LostDigits   bool        // likewise
 	Fault        *firn.Error // why it could not be converted to the current schema; nil: no error
-	Renamed      *firn.Event // with a Fault: the event under the names that it should have; nil: they are unknown
+	Renamed      *firn.Event // with a Fault: the event under the names that it should have; it keeps the Fault if they are unknown
 }
 
 // Stored decodes an event that was read. It copies the bytes, so the caller may

@@ -25,8 +25,8 @@ type Options struct {
 	Cut <-chan struct{}
 
 	Shows    Shows
-	Readable func(stream string) bool // only events of these streams can be missed; default all
-	Reopened bool                     // it continues another subscription, even if its query does not resume
+	Counts   func(stream, typ string) bool // see [engine.Engine.FollowOwed]; default all
+	Reopened bool                          // it continues another subscription, even if its query does not resume
 
 	Closed func() // called once by Close; default nothing
 }
@@ -81,8 +81,8 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 	if o.Closed == nil {
 		o.Closed = func() {}
 	}
-	if o.Readable == nil {
-		o.Readable = func(string) bool { return true }
+	if o.Counts == nil {
+		o.Counts = func(_, _ string) bool { return true }
 	}
 	if o.Distance == 0 {
 		o.Distance = 65_536
@@ -101,7 +101,7 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 	var err error
 	switch o.Shows {
 	case Owed:
-		s.f, err = e.FollowOwed(q, !q.Resumes() && !o.Reopened, o.Now(), o.Readable)
+		s.f, err = e.FollowOwed(q, !q.Resumes() && !o.Reopened, o.Now(), o.Counts)
 	case OnlyVisible:
 		s.f, err = e.Follow(q)
 	case AlsoDeleted:

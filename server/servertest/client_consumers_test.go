@@ -113,3 +113,51 @@ func TestAGroupParksWhatCannotBeUpcast(t *testing.T) {
 		t.Errorf("after the correction: handled %q, %d parked", handled, parked)
 	}
 }
+
+func TestARenameStopsNobodyInAnotherCategory(t *testing.T) {
+	t.Parallel()
+	db, ctx := newest(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial()), t.Context()
+	for name, step := range map[string]string{"a": "renameType: New", "c": "jq: error"} {
+		source := fmt.Appendf(nil, "{upcaster: %s, category: %[1]s, steps: [{type: Old, from: 1, to: 2, %s}]}", name, step)
+		succeeds(db.Define(ctx, firn.UpcasterDefinition, name, source, firn.Any))(t)
+	}
+	// b-1 loses its event of the old type, c-1 cannot upcast it, and only in a-1 would it be selected.
+	var first firn.Position
+	for _, stream := range []string{"b-1", "c-1", "a-1"} {
+		done := succeeds(db.Append(ctx, firn.To(stream, firn.None, firn.Draft{Type: "Old", Data: []byte("{}")}, firn.Draft{Type: "New"})))(t)
+		if first == 0 {
+			first = done.Position - 1
+		}
+	}
+	succeeds(db.Change(ctx, "b-1", firn.Any, firn.Truncate{Before: 1}))(t)
+	succeeds(db.Change(ctx, "a-1", firn.Any, firn.Truncate{Before: 1}))(t)
+	for _, state := range []string{"truncated", "scavenged"} {
+		for want, q := range map[string]firn.Query{
+			"b-1 c-1 missed a-1": {All: true, Types: []string{"New"}},
+			"b-1":                {Category: "b", TypePrefixes: []string{"N"}},
+			"b-1 ":               {Stream: "b-1", Types: []string{"New"}},
+			"missed b-1":         {All: true, Types: []string{"Old"}},
+		} {
+			q.From = firn.PositionPoint(first)
+			var got []string
+			for m, err := range db.Subscribe(ctx, q) {
+				if e, ok := errors.AsType[*firn.Error](err); ok {
+					got = append(got, e.Kind.String(), e.Stream)
+				} else if m.Mark == nil {
+					got = append(got, m.Event.Stream)
+				} else if m.Mark.Kind == firn.CaughtUp {
+					break
+				}
+			}
+			if !slices.Equal(got, strings.Fields(want)) {
+				t.Errorf("%s: got %v, want %s", state, got, want)
+			}
+		}
+		succeeds(db.Scavenge(ctx, firn.NewID(), nil))(t)
+	}
+	for e, err := range db.Read(ctx, firn.Query{Category: "c", Types: []string{"New"}}) {
+		if err != nil || e.Type != "New" {
+			t.Errorf("a read gets %+v, %v", e, err)
+		}
+	}
+}

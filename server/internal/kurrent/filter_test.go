@@ -117,6 +117,39 @@ func TestReadFailsAtSelectedFault(t *testing.T) {
 	s.equal(s.read(all(0, regex("^"+n+".*-2$"))), "")
 }
 
+func TestOnlyASelectedFaultEndsASubscription(t *testing.T) {
+	s := newSession(t)
+	n := s.name
+	for category, step := range map[string]string{n: "type: @Old, from: 2, to: 3, jq: error", n + "x": "type: @Old, from: 1, to: 2, renameType: @Good",
+		n + "y": "type: @Old, from: 1, to: 2, jq: error"} {
+		source := "{upcaster: " + category + ", category: " + category + ", steps: [{" + strings.ReplaceAll(step, "@", n) + "}]}"
+		must(s.native().Define(s.ctx, firn.UpcasterDefinition, category, []byte(source), firn.None))
+	}
+	first := s.write(n+"y-1", n+"Good", n+"Old", n+"Good") - 2
+	regex := func(text string) *pb.FilterOptions_Expression { return &pb.FilterOptions_Expression{Regex: text} }
+	events := func(o *readOptions) string {
+		o.Filter.CheckpointIntervalMultiplier = 1 << 20
+		return strings.ReplaceAll(next(s.subscribe(o), 2), n, "")
+	}
+	for _, other := range []*pb.FilterOptions_Expression{prefixes(n + "Good"), regex("^" + n + "Good$"), regex("^" + n + ".*Good$")} {
+		s.equal(s.read(ofTypes(first-1, other)), n+"Good "+n+"Good")
+		s.equal(events(ofTypes(first-1, other)), "Good Good")
+	}
+	for _, selects := range []*pb.FilterOptions_Expression{prefixes(n), regex("^" + n + ".*d$")} {
+		s.equal(events(ofTypes(first-1, selects)), "Good FailedPrecondition")
+	}
+	view := whole("$ce-" + n + "y")
+	view.Stream.Revision = new(first)
+	s.equal(next(s.subscribe(view), 1), codes.FailedPrecondition)
+
+	// No step begins at the version of this one, so its type is unknown. Its stream is not.
+	first = s.write(n+"-1", n+"Old")
+	s.write(n+"-2", n+"Good", n+"Good")
+	s.equal(s.read(all(first-1, regex("^"+n+".*-2$"))), n+"Good "+n+"Good")
+	s.equal(events(all(first-1, regex("^"+n+".*-2$"))), "Good Good")
+	s.equal(events(ofTypes(first-1, regex("^"+n+".*Good$"))), codes.FailedPrecondition)
+}
+
 func TestOnlySelectedFaultsAreParked(t *testing.T) {
 	s := newSession(t)
 	p := must(s.createOnAll(&pb.FilterOptions{EventType: &pb.FilterOptions_Expression{Regex: "^" + s.name + ".*Wanted$"}}))

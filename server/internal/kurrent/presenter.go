@@ -36,11 +36,8 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 		return false, err
 	}
 	e.StoredType, e.TypesBetween, e.Fault, p.shown = r.StoredType, r.TypesBetween, r.Fault, e
-	if r.Renamed != nil {
+	if r.Fault != nil {
 		return p.has(ctx, r.Renamed)
-	}
-	if r.Fault != nil { // nobody knows which type it should have
-		return true, nil
 	}
 	if _, change := describedBy(e.Stream); change {
 		if ok, err := p.showChange(ctx, e); !ok {
@@ -59,7 +56,9 @@ func (p *presenter) load(ctx context.Context, r *record.Stored) (ok bool, err er
 }
 
 func (p *presenter) has(ctx context.Context, e *firn.Event) (bool, error) {
-	switch {
+	switch byStream := p.filter != nil && p.filter.byStream; {
+	case e.Fault != nil && !byStream: // nobody knows which type it should have
+		return true, nil
 	case p.filter != nil:
 		return p.filter.matches(ctx, e)
 	case p.index != nil:

@@ -149,7 +149,8 @@ func (s *subscriber) step(ctx context.Context, following service.Subscription) e
 
 func (s *subscriber) take(ctx context.Context, r *record.Stored) error {
 	ok, err := s.load(ctx, r)
-	if ok && (s.kind == allStream || s.last == nil || int64(s.shown.Revision) > *s.last) {
+	lacksLink := s.isView() && r.Fault != nil // send refuses it
+	if ok && (s.kind == allStream || lacksLink || s.last == nil || int64(s.shown.Revision) > *s.last) {
 		s.last = new(int64(s.shown.Revision))
 		err = s.send(ctx)
 	}

@@ -158,14 +158,9 @@ func (u *Consumer) upcast(ctx context.Context, stored *record.Stored) (wanted bo
 		return false, err
 	}
 	q := firn.Query{Types: u.selected.Types, TypePrefixes: u.selected.TypePrefixes}
-	if stored.Fault == nil {
-		// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
-		return firn.IsSystem(stored.Stream) || wantsStored(&q, typ, stored), nil
-	}
-	if stored.Renamed == nil {
-		return true, nil
-	}
-	if wanted = q.WantsEvent(stored.Renamed); wanted && u.filter != nil {
+	// No upcaster changes the system's events, and a group gets the records of erasures whatever its types.
+	wanted = firn.IsSystem(stored.Stream) || wantsStored(&q, typ, stored)
+	if wanted && stored.Fault != nil && u.filter != nil {
 		return u.filter(ctx, stored.Renamed)
 	}
 	return wanted, nil

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -58,7 +59,7 @@ func (sh *shapes) upcast(ctx context.Context, q *firn.Query, again bool, events 
 	}
 	return shown(q, again, events, func(e *firn.Event) (wanted bool, err error) {
 		err = sh.event(ctx, e)
-		return wants(q, e), err
+		return wants(q, cmp.Or(sh.renamed(e), e)), err
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -117,16 +118,35 @@ func (sh *shapes) asked(q firn.Query) (_ firn.Query, again bool) {
 	return q, true
 }
 
-// wants reports whether a query selects an event after upcasting. An event that
-// could not be upcast is never dropped, because its type should perhaps be
-// another one. The engine has applied q.Match already.
+// wants reports whether a query selects an event after upcasting. An event with a Fault is never
+// dropped, because its type is unknown; see [shapes.renamed]. The engine has applied q.Match already.
 func wants(q *firn.Query, e *firn.Event) bool {
 	return e.Fault != nil || (&firn.Query{Types: q.Types, TypePrefixes: q.TypePrefixes}).WantsEvent(e)
 }
 
 // wantsStored is like wants, for a record whose type is typ today.
 func wantsStored(q *firn.Query, typ string, stored *record.Stored) bool {
-	return wants(q, &firn.Event{Type: typ, StoredType: stored.StoredType, TypesBetween: stored.TypesBetween, Fault: stored.Fault})
+	return wants(q, cmp.Or(stored.Renamed, &firn.Event{Type: typ, StoredType: stored.StoredType, TypesBetween: stored.TypesBetween}))
+}
+
+// renamed returns what filters see of an event that could not be upcast, and nil for others. If the
+// steps tell which names the event would get, the result has these, and no Fault.
+func (sh *shapes) renamed(e *firn.Event) *firn.Event {
+	if e.Fault == nil {
+		return nil
+	}
+	renamed := *e
+	if touching(sh.unread, firn.Category(e.Stream)) == nil && sh.upcasters.Rename(&renamed) {
+		renamed.Fault = nil
+	}
+	return &renamed
+}
+
+// maySelect reports whether upcasting may give an event of a stream and a stored type a type that q selects.
+func (sh *shapes) maySelect(q *firn.Query, stream, typ string) bool {
+	category := firn.Category(stream)
+	return q.WantsType(typ) || touching(sh.unread, category) != nil ||
+		slices.Contains(sh.upcasters.For(category).StoredTypes(q.Types, q.TypePrefixes), typ)
 }
 
 // Shape identifies the definitions with which this node shows the events of a
@@ -200,10 +220,6 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}
-	if typ = e.Type; e.Fault != nil {
-		if renamed := e; p.sh.upcasters.Rename(&renamed) {
-			stored.Renamed = &renamed
-		}
-	}
-	return stored, typ, nil
+	stored.Renamed = p.sh.renamed(&e)
+	return stored, e.Type, nil
 }

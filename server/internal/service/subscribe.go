@@ -115,10 +115,9 @@ func (f *Following) open() error {
 	}
 	f.close()
 	open := &f.service.subscriptions
-	o := subscription.Options{Now: f.service.options.Now, Shows: f.shows, Reopened: isReopened, Cut: f.current.Done(), Closed: func() { open.Add(-1) }}
+	o := subscription.Options{Now: f.service.options.Now, Shows: f.shows, Reopened: isReopened, Counts: f.countsAsMissed, Cut: f.current.Done(), Closed: func() { open.Add(-1) }}
 	if f.watch != nil {
 		o.Cut = f.watch.gone
-		o.Readable = func(stream string) bool { return f.watch.who.Covers(firn.RightRead, stream) }
 	}
 	s, err := subscription.Open(f.engine, asked, o)
 	if err != nil {
@@ -130,6 +129,12 @@ func (f *Following) open() error {
 		f.q.From = firn.PositionPoint(s.Sent() + 1)
 	}
 	return nil
+}
+
+// countsAsMissed is [subscription.Options].Counts. The engine selects a renamed type in every category.
+func (f *Following) countsAsMissed(stream, typ string) bool {
+	isReadable := f.watch == nil || f.watch.who.Covers(firn.RightRead, stream)
+	return isReadable && (typ == "" || !f.again || f.p.sh.maySelect(&f.q, stream, typ))
 }
 
 // Close ends the subscription.
@@ -171,9 +176,10 @@ func (f *Following) Next(ctx context.Context) (subscription.Step, error) {
 }
 
 // endAtFault ends a step, and the subscription, before an event that could not be upcast.
+// KurrentDB's port does that itself, after its own filters.
 func (f *Following) endAtFault(step *subscription.Step) {
 	i := slices.IndexFunc(step.Events, func(e record.Stored) bool { return e.Fault != nil })
-	if i < 0 {
+	if i < 0 || f.shows != subscription.Owed {
 		return
 	}
 	e := &step.Events[i]

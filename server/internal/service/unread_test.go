@@ -27,7 +27,7 @@ func defined(class command.Class, name, text string) engine.Definition {
 func TestAnUnreadableUpcasterStopsWhatItIsForAlone(t *testing.T) {
 	sh := new(model).next([]engine.Definition{
 		defined(command.ClassUpcaster, "v", "upcaster: v\ncategory: order\nsteps: [{type: T, from: 1, to: 1, renameType: New}]"),
-		defined(command.ClassUpcaster, "w", "upcaster: w\ncategory: cart\nsteps: [{type: A, from: 1, to: 1, renameType: B}]"),
+		defined(command.ClassUpcaster, "w", "upcaster: w\ncategory: cart\nsteps: [{type: A, from: 1, to: 1, renameType: B}, {type: T, from: 1, to: 1, renameType: C}]"),
 		defined(command.ClassUpcaster, "u", "upcaster: u\ncategory: cart\nsteps: [{type: T, from: 1, to: 1, newKey: 1}]"),
 	}, nil).all()
 	for _, test := range []struct {
@@ -42,6 +42,9 @@ func TestAnUnreadableUpcasterStopsWhatItIsForAlone(t *testing.T) {
 		}
 		if err := sh.event(t.Context(), &e); err != nil || e.Type != test.typ || (e.Fault != nil) != test.fault {
 			t.Errorf("in %s it is %q, with the fault %v, %v", test.stream, e.Type, e.Fault, err)
+		}
+		if test.fault && (shown.Renamed.Fault == nil || !sh.maySelect(&firn.Query{Types: []string{"Any"}}, test.stream, "A")) {
+			t.Errorf("in %s the types count as known", test.stream)
 		}
 		// Whoever follows the new name must not miss an event that might have it.
 		q := firn.Query{All: true, Types: []string{"New"}}
