@@ -185,7 +185,7 @@ func (x *Export) fill(ctx context.Context, st *state, seg *segment, head firn.Ma
 	if seg.after > 0 || q.From.Kind() <= firn.PointStart {
 		q.From = firn.PositionPoint(seg.after + 1)
 	} else if q.From.Kind() == firn.PointEnd {
-		q.From = st.end()
+		q.From = firn.PositionPoint(cmp.Or(st.Next, head.At+1))
 	}
 	events := x.Read(ctx, q)
 	endsBeforeFirstRun := !q.Bound.IsZero() && !head.Time.After(st.Began) // only a read shows what was visible then

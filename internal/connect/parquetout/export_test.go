@@ -337,9 +337,10 @@ func TestInterruptedExportFromTheEnd(t *testing.T) {
 		if _, err := x.Run(t.Context()); !errors.Is(err, errKilled) {
 			t.Fatal(err)
 		}
-		if st := must(loadState(t.Context(), w.bucket)); isOfFirn06 {
-			st.Next, w.now = 0, w.now.Add(time.Microsecond)
+		if st := must(loadState(t.Context(), w.bucket)); isOfFirn06 { // it begins with its next run
+			st.Next = 0
 			must(0, st.save(t.Context(), w.bucket))
+			must(w.export(q).Run(t.Context()))
 		}
 		w.append("a-1", 0)
 		must(w.export(q).Run(t.Context()))

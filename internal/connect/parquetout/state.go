@@ -41,14 +41,6 @@ type state struct {
 	ThroughTime time.Time     `json:"through_time,omitzero"` // of the event there; Firn 0.5 leaves it out
 }
 
-// end returns the point that the store's end was for the first run.
-func (s *state) end() firn.Point {
-	if s.Next == 0 {
-		return firn.MomentPoint(s.Began.Add(time.Microsecond))
-	}
-	return firn.PositionPoint(s.Next)
-}
-
 // openState returns the state of the export in a bucket, which must fit want. In an empty bucket it
 // begins one.
 func openState(ctx context.Context, b bucket.Bucket, want state) (state, error) {
