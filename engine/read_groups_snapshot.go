@@ -48,22 +48,13 @@ func (r *GroupReader) Queue(stream string, from firn.Position, limit int) ([]com
 	return page.Asides, err
 }
 
-// EachAside visits the asides in some states, without their reasons.
-func (r *GroupReader) EachAside(visit func(*command.Aside), states ...command.AsideState) error {
-	const pageMax = 1024
-	for _, state := range states {
-		for page := (groups.Page{Next: groups.AsidesFrom(r.group, state, 0)}); page.Next != nil; {
-			var err error
-			if page, err = groups.Asides(r.db, r.group, state, page.Next, pageMax); err != nil {
-				return err
-			}
-			for i := range page.Asides {
-				page.Asides[i].Reason = nil
-				visit(&page.Asides[i])
-			}
-		}
+// Asides is like [Engine.Asides].
+func (r *GroupReader) Asides(group string, state command.AsideState, from []byte, limit int) (AsidePage, error) {
+	page, err := groups.Asides(r.db, group, state, from, limit)
+	if err != nil {
+		return page, err
 	}
-	return nil
+	return page, hideReasons(r.lookup, page.Asides)
 }
 
 func (r *GroupReader) shown(a command.Aside, found bool, err error) (*command.Aside, error) {

@@ -79,14 +79,14 @@ func (o *scavengeOptions) run(s *session) error {
 		if err != nil {
 			return err
 		}
-		s.noteLost(&could, "would lose")
+		s.noteLost(&could, "would be lost")
 		return s.print.Object(removed(&could)...)
 	}
 	done, err := s.db.Scavenge(s.ctx, firn.NewID(), progress)
 	if err != nil {
 		return err
 	}
-	s.noteLost(&done, "has lost")
+	s.noteLost(&done, "lost")
 	return s.print.Object(recorded(&done)...)
 }
 
@@ -100,7 +100,7 @@ func (o *scavengeOptions) ask(s *session) error {
 	if o.dropBackups {
 		what += " and all earlier backups"
 	}
-	s.noteLost(&could, "would lose")
+	s.noteLost(&could, "would be lost")
 	return s.ask("Remove " + what + " permanently?")
 }
 
@@ -116,9 +116,9 @@ func removed(s *wire.Scavenged) []output.Field {
 	return append(fields, output.Value("holds", strings.Join(texts, "; "), holdsJSON(s.Holds)))
 }
 
-func (s *session) noteLost(report *wire.Scavenged, verb string) {
+func (s *session) noteLost(report *wire.Scavenged, outcome string) {
 	for _, lost := range report.Lost {
-		s.warn("the " + strings.Replace(lost, ":", " "+verb, 1))
+		s.warn(outcome + " for the " + lost)
 	}
 }
 
@@ -153,7 +153,7 @@ func runPurge(s *session, dropBackups bool) error {
 	if err != nil {
 		return err
 	}
-	s.noteLost(&done.Scavenged, "has lost")
+	s.noteLost(&done.Scavenged, "lost")
 	var nodes [][]byte
 	var texts, left []string
 	for _, m := range done.Members {

@@ -73,18 +73,20 @@ func (s *holdSearch) readAsides(r *engine.GroupReader) error {
 		return err
 	}
 	s.floor, s.holders = min(progress.Floor(), s.Head), map[string]uint64{}
-	err = r.EachAside(func(a *command.Aside) {
-		if a.Holds {
+	for a, err := range scanAsides(r, s.reader.group, 0, command.AsideDue, command.AsideParked, command.AsideQueued) {
+		if err != nil {
+			return err
+		} else if a.Holds {
 			s.holders[string(a.Stream)] = a.Revision
 		} else if a.Position <= s.floor {
 			s.lone = append(s.lone, hold.Event{Place: placeOf(a)})
 		}
-	}, command.AsideDue, command.AsideParked, command.AsideQueued)
+	}
 	s.lone = slices.DeleteFunc(s.lone, func(e hold.Event) bool {
 		first, isHeld := s.holders[e.Stream]
 		return isHeld && first <= e.Revision // it is read with its stream
 	})
-	return err
+	return nil
 }
 
 func (s *holdSearch) addLone(ctx context.Context, events []hold.Event) error {

@@ -30,10 +30,15 @@ func newReader(e *engine.Engine, g *firn.Group, now func() time.Time) *reader {
 
 const asidePage = 256
 
+// asidePager is an engine, or a reader of one of its steps.
+type asidePager interface {
+	Asides(group string, state command.AsideState, from []byte, limit int) (engine.AsidePage, error)
+}
+
 // scanAsides yields a group's asides from a position on, state by state and in order of position.
 // Queued asides are ordered by stream first, so for them first must be 0.
-// It reads a page at a time, so a step may be applied in between. An error ends it.
-func scanAsides(e *engine.Engine, group string, first firn.Position, states ...command.AsideState) iter.Seq2[*command.Aside, error] {
+// It reads a page at a time, so an engine may apply a step in between. An error ends it.
+func scanAsides(e asidePager, group string, first firn.Position, states ...command.AsideState) iter.Seq2[*command.Aside, error] {
 	return func(yield func(*command.Aside, error) bool) {
 		for _, state := range states {
 			for from := engine.AsidesFrom(group, state, first); from != nil; {

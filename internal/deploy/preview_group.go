@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/tagjson"
@@ -155,7 +156,7 @@ func groupFlags(g *firn.Group) [][]string {
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}
 	}
-	hidden := []string{"--hidden", "deliver", "--hold", times.FormatSpan(holdOf(g))}
+	hidden := []string{"--hidden", "deliver", "--hold", times.FormatSpan(group.HoldOf(g))}
 	if g.SkipHidden {
 		hidden = []string{"--hidden", "skip"}
 	}
