@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,4 +95,31 @@ func TestSourceAway(t *testing.T) {
 	cluster.AwaitReady()
 	passed(t, r.Runner, add(t, s, "Counted", "thing-2"))
 	testenv.Await(t, "nothing hinders it", func() bool { return r.Progress().Hindered == nil })
+}
+
+// A stopped projection gets expired events until a scavenge removes them.
+func TestScavengeAhead(t *testing.T) {
+	t.Parallel()
+	s, db, p := servertest.Start(t, 1).Dial(), connect(t, database(t)), counting(everything)
+	runTo := func(at firn.Position) {
+		r := run(t, runner(t, db, s, p, quick))
+		passed(t, r.Runner, at)
+		r.stop()
+	}
+	runTo(add(t, s, "Read", "gauge-1"))
+	change(t, s, "gauge-2", firn.Limits{MaxCount: 1})
+	runTo(add(t, s, "Read", "gauge-2", "gauge-2"))
+	add(t, s, "Read", "gauge-2", "gauge-2")
+	if _, err := s.Scavenge(t.Context(), firn.NewID(), nil); err != nil {
+		t.Fatal(err)
+	}
+	err := run(t, runner(t, db, s, p, quick)).failure(t)
+	if !errors.Is(err, firn.ErrMissed) || !strings.Contains(err.Error(), `revision 2 of stream "gauge-2"`) {
+		t.Fatalf("the runner returned %v", err)
+	}
+	p.Query.AcceptMissed = true
+	runTo(head(t, s))
+	if d := shown(t, db).diff(counts{"gauge-1": {1, 0}, "gauge-2": {3, 4}}); d != "" {
+		t.Error(d)
+	}
 }
