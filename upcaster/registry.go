@@ -127,16 +127,17 @@ func (r *Registry) Upcast(ctx context.Context, e *firn.Event) (bool, error) {
 	return true, nil
 }
 
-// Rename gives an event the names that [Registry.Upcast] would, also if a step fails on its data. It
-// reports false if no step begins at the event's version.
-func (r *Registry) Rename(e *firn.Event) bool {
-	rules, stored := r.For(firn.Category(e.Stream)), e.Type
-	first := rules.chains[stored].at(version(e.Schema))
-	for l := first; l != nil; l = l.target.at(l.to) {
+// Rename gives an event the names that [Registry.Upcast] would, also if a step fails on its data, or
+// the steps up to the first one are missing.
+func (r *Registry) Rename(e *firn.Event) {
+	rules, stored, from := r.For(firn.Category(e.Stream)), e.Type, version(e.Schema)
+	if c := rules.chains[stored]; c != nil {
+		from = max(from, c.first)
+	}
+	for l := rules.chains[stored].at(from); l != nil; l = l.target.at(l.to) {
 		e.Type = l.becomes()
 	}
-	e.StoredType, e.TypesBetween = rules.storedName(stored, e.Type), rules.namesBetween(stored, e.Schema)
-	return first != nil
+	e.StoredType, e.TypesBetween = rules.storedName(stored, e.Type), rules.namesBetween(stored, from)
 }
 
 // LeadsTo reports whether a step gives events the type and version that this one has.

@@ -120,7 +120,7 @@ func TestReadFailsAtSelectedFault(t *testing.T) {
 func TestOnlyASelectedFaultEndsASubscription(t *testing.T) {
 	s := newSession(t)
 	n := s.name
-	for category, step := range map[string]string{n: "type: @Old, from: 2, to: 3, jq: error", n + "x": "type: @Old, from: 1, to: 2, renameType: @Good",
+	for category, step := range map[string]string{n: "type: @Old, from: 2, to: 3, renameType: @New", n + "x": "type: @Old, from: 1, to: 2, renameType: @Good",
 		n + "y": "type: @Old, from: 1, to: 2, jq: error"} {
 		source := "{upcaster: " + category + ", category: " + category + ", steps: [{" + strings.ReplaceAll(step, "@", n) + "}]}"
 		must(s.native().Define(s.ctx, firn.UpcasterDefinition, category, []byte(source), firn.None))
@@ -142,12 +142,15 @@ func TestOnlyASelectedFaultEndsASubscription(t *testing.T) {
 	view.Stream.Revision = new(first)
 	s.equal(next(s.subscribe(view), 1), codes.FailedPrecondition)
 
-	// No step begins at the version of this one, so its type is unknown. Its stream is not.
+	// No step begins at the version of this one.
 	first = s.write(n+"-1", n+"Old")
 	s.write(n+"-2", n+"Good", n+"Good")
 	s.equal(s.read(all(first-1, regex("^"+n+".*-2$"))), n+"Good "+n+"Good")
 	s.equal(events(all(first-1, regex("^"+n+".*-2$"))), "Good Good")
-	s.equal(events(ofTypes(first-1, regex("^"+n+".*Good$"))), codes.FailedPrecondition)
+	s.equal(events(ofTypes(first-1, regex("^"+n+".*Good$"))), "Good Good")
+	for _, selects := range []*pb.FilterOptions_Expression{prefixes(n + "Old"), prefixes(n + "New"), regex("^" + n + ".*New$")} {
+		s.equal(events(ofTypes(first-1, selects)), codes.FailedPrecondition)
+	}
 }
 
 func TestOnlySelectedFaultsAreParked(t *testing.T) {

@@ -129,14 +129,15 @@ func wantsStored(q *firn.Query, typ string, stored *record.Stored) bool {
 	return wants(q, cmp.Or(stored.Renamed, &firn.Event{Type: typ, StoredType: stored.StoredType, TypesBetween: stored.TypesBetween}))
 }
 
-// renamed returns what filters see of an event that could not be upcast, and nil for others. If the
-// steps tell which names the event would get, the result has these, and no Fault.
+// renamed returns what filters see of an event that could not be upcast, and nil for others. The
+// result has the names that the event would get, and no Fault, unless an upcaster cannot be read.
 func (sh *shapes) renamed(e *firn.Event) *firn.Event {
 	if e.Fault == nil {
 		return nil
 	}
 	renamed := *e
-	if touching(sh.unread, firn.Category(e.Stream)) == nil && sh.upcasters.Rename(&renamed) {
+	if touching(sh.unread, firn.Category(e.Stream)) == nil {
+		sh.upcasters.Rename(&renamed)
 		renamed.Fault = nil
 	}
 	return &renamed
