@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/engine/group"
+	logged "github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -249,7 +249,7 @@ func paceAndHoldFields(g *firn.Group) []output.Field {
 	}
 	return []output.Field{
 		output.Text("rate", times.FormatRate(g.Rate)), output.Number("concurrency", g.Concurrency),
-		output.Text("on_hidden", onHidden), output.Text("hold", group.HoldOf(g).String()),
+		output.Text("on_hidden", onHidden), output.Text("hold", logged.HoldOf(g).String()),
 	}
 }
 

@@ -1,13 +1,26 @@
 package command
 
 import (
+	"cmp"
 	"encoding/binary"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/codec"
 )
+
+// HoldDefault is not stored with a group, so that 0.6 encodes the same definition.
+const HoldDefault = 7 * 24 * time.Hour
+
+// HoldOf returns how long scavenges leave hidden events for a group.
+func HoldOf(g *firn.Group) time.Duration {
+	if g.SkipHidden {
+		return 0
+	}
+	return cmp.Or(g.Hold, HoldDefault)
+}
 
 // Cutoff is a position and a time as of which events are hidden or not.
 type Cutoff struct {

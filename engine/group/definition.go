@@ -1,13 +1,13 @@
 package group
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 )
 
 // Defaults and limits of a group's settings.
@@ -17,7 +17,6 @@ const (
 	inFlightDefault    = 256
 	retryMinDefault    = time.Second
 	retryMaxDefault    = 5 * time.Minute
-	holdDefault        = 7 * 24 * time.Hour // not stored, so that 0.6 encodes the same definition
 
 	holdMax     = 365 * 24 * time.Hour
 	inFlightMax = 4096
@@ -39,18 +38,10 @@ func WithDefaults(g firn.Group) firn.Group {
 	if g.Extra != "" { // as KurrentDB's clients expect
 		g.SkipHidden, g.Hold = true, 0
 	}
-	if g.Hold == holdDefault && !g.SkipHidden {
+	if g.Hold == command.HoldDefault && !g.SkipHidden {
 		g.Hold = 0
 	}
 	return g
-}
-
-// HoldOf returns how long scavenges leave hidden events for a group.
-func HoldOf(g *firn.Group) time.Duration {
-	if g.SkipHidden {
-		return 0
-	}
-	return cmp.Or(g.Hold, holdDefault)
 }
 
 func orDefault[T comparable](field *T, otherwise T) {

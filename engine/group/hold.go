@@ -28,7 +28,7 @@ func Holder(e *engine.Engine, g firn.Group) (_ hold.Holder, holds bool) {
 		return err
 	}
 	return hold.Holder{
-		Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: HoldOf(&g), NeedsSince: record.Time(progress.RewoundAt), Find: find,
+		Kind: HoldKind, Name: g.Name, Created: progress.Created, Keep: command.HoldOf(&g), NeedsSince: record.Time(progress.RewoundAt), Find: find,
 	}, found && !g.SkipHidden
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/tagjson"
@@ -203,14 +203,14 @@ func deletedGroup(info *firn.GroupInfo) dryrun.Finding {
 	}
 }
 
-func holdsLess(g, old *firn.Group) bool { return group.HoldOf(g) < group.HoldOf(old) }
+func holdsLess(g, old *firn.Group) bool { return command.HoldOf(g) < command.HoldOf(old) }
 
 // heldLoss returns a finding if a group gives up events that it holds. next is nil if the group is deleted.
 func heldLoss(info *firn.GroupInfo, next *firn.Group, now time.Time) []dryrun.Finding {
 	if info.Held == nil {
 		return nil
 	}
-	endsEarly := next == nil || next.SkipHidden || holdsLess(next, &info.Group) && info.Held.Since.Add(group.HoldOf(next)).Before(now)
+	endsEarly := next == nil || next.SkipHidden || holdsLess(next, &info.Group) && info.Held.Since.Add(command.HoldOf(next)).Before(now)
 	if !endsEarly && includes(next, &info.Group) {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/tagjson"
@@ -156,7 +156,7 @@ func groupFlags(g *firn.Group) [][]string {
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}
 	}
-	hidden := []string{"--hidden", "deliver", "--hold", times.FormatSpan(group.HoldOf(g))}
+	hidden := []string{"--hidden", "deliver", "--hold", times.FormatSpan(command.HoldOf(g))}
 	if g.SkipHidden {
 		hidden = []string{"--hidden", "skip"}
 	}

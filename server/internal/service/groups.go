@@ -68,8 +68,8 @@ func (s *Service) admitPace(ctx context.Context, r *Replica, g *firn.Group) erro
 	return nil
 }
 
-// GroupHold is [group.HoldOf].
-func GroupHold(g *firn.Group) time.Duration { return group.HoldOf(g) }
+// GroupHold is [command.HoldOf].
+func GroupHold(g *firn.Group) time.Duration { return command.HoldOf(g) }
 
 type olderCallerKey struct{}
 
