@@ -104,7 +104,9 @@ func TestScavengeAhead(t *testing.T) {
 	runTo := func(at firn.Position) {
 		r := run(t, runner(t, db, s, p, quick))
 		passed(t, r.Runner, at)
-		r.stop()
+		if err := r.stop(); !errors.Is(err, context.Canceled) {
+			t.Fatal(err)
+		}
 	}
 	runTo(add(t, s, "Read", "gauge-1"))
 	change(t, s, "gauge-2", firn.Limits{MaxCount: 1})
