@@ -33,6 +33,7 @@ type state struct {
 	Began     time.Time `json:"began"` // of the store's last event before the first run
 
 	Beginning firn.Beginning `json:"beginning,omitzero"` // of the first run's subscription
+	Next      firn.Position  `json:"next,omitzero"`      // after the first run's head; Firn 0.6 leaves it out
 
 	// All selected events up to Through are in files. A slow run may set it back. The next run then
 	// writes the same segments again, under the same names.
