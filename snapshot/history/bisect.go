@@ -8,15 +8,29 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
+// Bisection also has the latest events at which the condition began or ceased to hold.
+type Bisection struct {
+	firn.Bisected
+	Turns []Turn // oldest first; the first event searched is one if the condition holds after it
+}
+
+// Turn is an event that changed whether a condition holds.
+type Turn struct {
+	Event *firn.EventInfo
+	Holds bool // after the event
+}
+
+const turnsMax = 20
+
 // Bisect finds the first event after which the condition holds. It checks every event, because a
 // binary search would miss a condition that held only for a while.
-func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) {
+func (p *Past) Bisect(ctx context.Context, c *Condition) (Bisection, error) {
 	if p.Begin >= p.End {
-		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to inspect")
+		return Bisection{}, firn.Errorf(firn.ErrNotFound, "there are no events to inspect")
 	}
 	known, err := p.anchored(ctx, p.Begin)
 	if err != nil {
-		return firn.Bisected{}, err
+		return Bisection{}, err
 	}
 	anchor := known.Begin
 	if anchor > p.Begin {
@@ -30,7 +44,7 @@ func (p *Past) Bisect(ctx context.Context, c *Condition) (firn.Bisected, error) 
 
 // scan gets the first end whose state it may load. That is after the first event, if only the state
 // after that one is whole.
-func (p *Past) scan(ctx context.Context, c *Condition, anchor uint64) (b firn.Bisected, _ error) {
+func (p *Past) scan(ctx context.Context, c *Condition, anchor uint64) (b Bisection, _ error) {
 	begin, err := p.Source.State(ctx, anchor)
 	if err != nil {
 		return b, err
@@ -59,6 +73,9 @@ func (p *Past) scan(ctx context.Context, c *Condition, anchor uint64) (b firn.Bi
 		}
 		if seen && holds != b.AtEnd {
 			b.Changes++
+		}
+		if holds != b.AtEnd {
+			b.Turns = append(b.Turns[max(0, len(b.Turns)+1-turnsMax):], Turn{described(&e), holds})
 		}
 		if holds && !b.Found {
 			b.Found, b.Event, b.AtStart = true, described(&e), !seen

@@ -77,4 +77,12 @@ type Bisection struct {
 	Exact   bool            `json:"exact"`          // Every event was checked
 	// The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers
 	Skipped uint64 `json:"skipped,omitzero"`
+	Changes int    `json:"changes"` // How often the condition began or ceased to hold after the first event
+	Turns   []Turn `json:"turns"`   // The latest 20 events at which it began or ceased to hold, oldest first
+}
+
+// Turn is an event that changed whether a condition holds.
+type Turn struct {
+	Event firn.EventInfo `json:"event"`
+	Holds bool           `json:"holds"` // The condition holds after the event
 }

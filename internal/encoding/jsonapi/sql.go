@@ -47,6 +47,8 @@ type SQLResult struct {
 	Warnings    []firn.SQLWarning `json:"warnings,omitzero"` // Omitted if there are none
 	// How long the query took on the node, including waiting. Omitted in the results of a watch
 	ElapsedMS float64 `json:"elapsed_ms,omitzero"`
+	// The row and column, counted from 0, of each `null` in `rows` that is the JSON value and not SQL NULL. Omitted if there are none
+	JSONNulls [][]int `json:"json_nulls,omitzero"`
 	// The time of the event at `position`
 	CheckpointTime time.Time `json:"checkpoint_time,omitzero"`
 }
@@ -86,10 +88,30 @@ func AppendSQLResult(dst []byte, r *firn.SQLResult) []byte {
 	if len(r.Warnings) > 0 {
 		dst = appendList(append(dst, `,"warnings":`...), r.Warnings, appendWarning)
 	}
+	if places := jsonNulls(r.Rows); len(places) > 0 {
+		dst = appendList(append(dst, `,"json_nulls":`...), places, func(dst []byte, p [2]int) []byte { return fmt.Appendf(dst, "[%d,%d]", p[0], p[1]) })
+	}
 	if r.Elapsed > 0 {
 		dst = strconv.AppendFloat(append(dst, `,"elapsed_ms":`...), Milliseconds(r.Elapsed), 'f', -1, 64)
 	}
 	return append(dst, '}')
+}
+
+func jsonNulls(rows [][]any) (places [][2]int) {
+	for n, row := range rows {
+		for i, value := range row {
+			if IsJSONNull(value) {
+				places = append(places, [2]int{n, i})
+			}
+		}
+	}
+	return places
+}
+
+// IsJSONNull tells the JSON value null from SQL NULL, which is nil in [firn.SQLResult.Rows].
+func IsJSONNull(value any) bool {
+	text, _ := value.(json.RawMessage)
+	return string(bytes.TrimSpace(text)) == "null"
 }
 
 // AppendTimedSQLResult is [AppendSQLResult] with the time of the event at the answer's position, unless it is zero.

@@ -37,12 +37,15 @@ type page struct {
 	Poll    string // the address from which the script refreshes the page; "": it does not
 	Viewer  viewer // set by send
 	Local   bool   // set by send: the data may be stale
+	Head    string // set by date; "": the page has no date
+	Follows bool   // set by date: Poll refreshes all of the page
 
 	Outdated error // set by confirm: why the page asks again
 }
 
 func (p page) send(v *visit) {
 	p.Viewer, p.Local = v.viewer, v.leaderless
+	p.date(v)
 	var b bytes.Buffer
 	t := v.templates()
 	var err error

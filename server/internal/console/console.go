@@ -20,6 +20,7 @@ var routes = map[string]handler{
 	"GET /console/event":        signedIn(evenWithoutLeader(showEvent)),
 	"GET /console/payload":      signedIn(sendPayload),
 	"GET /console/related":      signedIn(evenWithoutLeader(showRelated)),
+	"GET /console/pulse":        sendPulse,
 	"GET /console/live":         signedIn(showLive),
 	"GET /console/sql":          signedIn(showSQL),
 	"GET /console/download":     signedIn(downloadResult),

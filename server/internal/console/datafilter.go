@@ -13,9 +13,6 @@ import (
 type dataFilter struct {
 	text      []byte // in lower case
 	condition *jq.Program
-
-	Failures     int // events on which the condition failed; they do not match
-	FirstFailure error
 }
 
 func parseDataFilter(text string) (f dataFilter, err error) {
@@ -26,19 +23,13 @@ func parseDataFilter(text string) (f dataFilter, err error) {
 	return dataFilter{text: []byte(strings.ToLower(text))}, nil
 }
 
-func (f *dataFilter) matches(ctx context.Context, data []byte) bool {
+func (f *dataFilter) matches(ctx context.Context, data []byte) (bool, error) {
 	if f.condition == nil {
-		return len(f.text) == 0 || bytes.Contains(bytes.ToLower(data), f.text)
+		return len(f.text) == 0 || bytes.Contains(bytes.ToLower(data), f.text), nil
 	}
 	value, err := jq.Decode(data)
-	holds := false
-	if err == nil {
-		holds, err = f.condition.Holds(ctx, value)
-	}
 	if err != nil {
-		if f.Failures++; f.FirstFailure == nil {
-			f.FirstFailure = err
-		}
+		return false, err
 	}
-	return holds && err == nil
+	return f.condition.Holds(ctx, value)
 }

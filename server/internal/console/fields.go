@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bytes"
 	"cmp"
 	"strconv"
 	"strings"
@@ -66,34 +65,35 @@ func leaves(state []byte, within string) (fields []jsonapi.BlamedField, err erro
 	return fields, nil
 }
 
-// compareFields returns the fields of is, and after them those that only was has.
-func compareFields(was, is []jsonapi.BlamedField) (fields []field) {
-	before := make(map[string][]byte, len(was))
-	for _, f := range was {
-		before[f.Path] = f.Value
+// markFields marks the fields that a patch has written, and adds a row for each value that it has removed.
+// The path of an addition or a replacement is valid in the patched state.
+func markFields(is []jsonapi.BlamedField, patch []jsonapi.PatchOperation) (fields []field) {
+	var removed []field
+	written := make(map[string]*jsonapi.PatchOperation, len(patch))
+	for i, op := range patch {
+		if op.Value != nil {
+			written[op.Path] = &patch[i]
+		}
+		if op.Value == nil || op.Was != nil && hasFields(op.Value) {
+			removed = append(removed, field{BlamedField: jsonapi.BlamedField{Path: op.Path}, Change: "removed", Was: op.Was})
+		}
 	}
 	for _, f := range is {
 		row := field{BlamedField: f}
-		if old, existed := before[f.Path]; !existed {
-			row.Change = "added"
-		} else if !bytes.Equal(old, f.Value) {
-			row.Change, row.Was = "changed", old
-		}
-		fields = append(fields, row)
-		delete(before, f.Path)
-		// An empty object or array that was filled has not been removed.
-		for i, c := range f.Path {
-			if c == '/' && isEmptyContainer(before[f.Path[:i]]) {
-				delete(before, f.Path[:i])
+		for i, c := range f.Path + "/" {
+			if c == '/' && written[f.Path[:i]] != nil {
+				row.Change = "added"
 			}
 		}
-	}
-	for _, f := range was {
-		if _, removed := before[f.Path]; removed {
-			fields = append(fields, field{BlamedField: jsonapi.BlamedField{Path: f.Path}, Change: "removed", Was: f.Value})
+		if op := written[f.Path]; op != nil && op.Was != nil {
+			row.Change, row.Was = "changed", op.Was
 		}
+		fields = append(fields, row)
 	}
-	return fields
+	return append(fields, removed...)
 }
 
-func isEmptyContainer(value []byte) bool { return string(value) == "{}" || string(value) == "[]" }
+// hasFields takes compact JSON.
+func hasFields(value []byte) bool {
+	return len(value) > len("{}") && (value[0] == '{' || value[0] == '[')
+}

@@ -1,7 +1,8 @@
 package console
 
 import (
-	"fmt"
+	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,12 +18,23 @@ type liveView struct {
 	Data                          string // see dataFilter
 
 	Filter  dataFilter
-	Checked int // events that Filter was applied to
+	Search  liveSearch
+	Failure error // of the condition, on Search.Failed
 	Events  []jsonapi.Event
-	Head    firn.Position
-	Skipped int // at least so many events were appended since the last update, and do not fit
-	Older   string
+	Skipped int  // at least so many events were appended since the last update, and do not fit
+	Behind  bool // the search has not reached the newest event
+	Resumed bool // the address has a Search
 	Problem error
+}
+
+// liveSearch is what one update passes on to the next in the address, so that no event is searched twice.
+// It has no data: an event may be erased or deleted in between.
+type liveSearch struct {
+	History           firn.ID
+	Through, Older    firn.Position   // the events after Older were searched, up to Through
+	Matches           []firn.Position // newest first
+	Checked, Failures int
+	Failed            firn.Position // the last event searched on which the condition failed
 }
 
 const (
@@ -40,7 +52,7 @@ func showLive(v *visit) (answer, error) {
 	p := page{template: "live", data: l, Title: "Live", Section: "live"}
 	l.Problem = ignore(l.read(v), firn.ErrBeforeStore, firn.ErrNotFound, firn.ErrDeleted)
 	if l.Until == "" && l.Problem == nil {
-		p.Poll = l.With("await", l.Head+1)
+		p.Poll = l.Continued("await", l.Search.Through+1)
 	}
 	return p, ignore(l.Problem, firn.ErrInvalid, firn.ErrForbidden)
 }
@@ -48,6 +60,15 @@ func showLive(v *visit) (answer, error) {
 // With returns the address of the filter with one more parameter.
 func (l *liveView) With(name string, value any) string {
 	return link("live", params{"only": l.Only, "stream": l.Stream, "category": l.Category, "type": l.Type, "data": l.Data, name: value})
+}
+
+// Continued is like With, but keeps the matches. Without a filter that searches, an index has them at once.
+func (l *liveView) Continued(name string, value any) string {
+	if l.Data+l.Stream+l.Type == "" || l.Until != "" && !l.Resumed {
+		return l.With(name, value)
+	}
+	search, _ := json.Marshal(l.Search) // numbers and an id always can be
+	return withParam(l.With(name, value), "search", string(search))
 }
 
 func (l *liveView) read(v *visit) error {
@@ -59,77 +80,106 @@ func (l *liveView) read(v *visit) error {
 		return err
 	}
 	selection := params{"stream": l.Only, "stream-prefix": l.Stream, "category": l.Category, "type-prefix": l.Type}
-	arrived, err := l.await(v, selection)
-	if ignore(err, firn.ErrOtherHistory) != nil { // after a restore, start again at the head
-		return err
+	var arrived jsonapi.FollowPage
+	if next := v.param("await"); next != "" && v.mayWait() {
+		arrived, err = get[jsonapi.FollowPage](v, "/v1/follow", selection, params{"from": "@" + next, "wait": liveWait, "accept-missed": true, "erasures": true})
+		if ignore(err, firn.ErrOtherHistory, firn.ErrProgram) != nil { // the page shows an event that could not be upcast
+			return err
+		}
 	}
 	head, err := get[jsonapi.Head](v, "/v1/head", params{"at": until})
-	if l.Head = head.Position; err != nil || l.Head == 0 {
+	if err != nil || head.Position == 0 {
 		return err
 	}
-	unread, err := l.readBack(v, selection)
-	if unread == 0 {
-		return err
+	s := &l.Search
+	if l.Resumed = json.Unmarshal([]byte(v.param("search")), s) == nil && s.History == head.History && s.Through <= head.Position; l.Resumed {
+		return l.readOn(v, selection, head.Position)
 	}
-	l.Older = l.With("until", unread)
-	for _, p := range arrived {
-		if p <= unread {
+	*s = liveSearch{History: head.History, Through: head.Position}
+	s.Older, err = l.check(v, selection, params{"from": firn.PositionPoint(head.Position), "backwards": true}, eventsPerPage)
+	for _, e := range arrived.Events {
+		if e.Position <= s.Older {
 			l.Skipped++
+		}
+	}
+	return err
+}
+
+// readOn searches the events that are new, and reads the earlier matches again.
+func (l *liveView) readOn(v *visit, selection params, head firn.Position) error {
+	s := &l.Search
+	earlier := s.Matches[:min(len(s.Matches), eventsPerPage)]
+	s.Matches = nil
+	if s.Through < head {
+		unread, err := l.check(v, selection, params{"from": firn.PositionPoint(s.Through + 1), "at": firn.PositionPoint(head)}, filteredEventsMax)
+		if err != nil {
+			return err
+		}
+		if s.Through, l.Behind = head, unread != 0; l.Behind {
+			s.Through = unread - 1
+		}
+	}
+	slices.Reverse(s.Matches)
+	l.Skipped = max(0, len(s.Matches)-eventsPerPage)
+	all := append(s.Matches, earlier...)
+	if len(all) > eventsPerPage {
+		all, s.Older = all[:eventsPerPage], all[eventsPerPage]
+	}
+	if s.Failed != 0 {
+		all = append(all, s.Failed) // for its error
+	}
+	s.Matches = nil
+	for _, p := range all {
+		found, err := v.events(local, params{"from": firn.PositionPoint(p), "limit": 1})
+		if err != nil {
+			return err
+		}
+		if len(found.Events) == 0 || found.Events[0].Position != p {
+			continue // deleted
+		}
+		if matches, err := l.Filter.matches(v.r.Context(), found.Events[0].Data); err != nil {
+			l.Failure = err
+		} else if matches {
+			s.Matches, l.Events = append(s.Matches, p), append(l.Events, found.Events[0])
 		}
 	}
 	return nil
 }
 
-// await returns the positions of new events that match, as soon as there are any. Other events
-// do not end the wait, because each answer costs a search.
-func (l *liveView) await(v *visit, selection params) (arrived []firn.Position, err error) {
-	next, filter := v.param("await"), l.Filter // a copy, so that no failure is counted twice
-	for end := time.Now().Add(liveWait); next != "" && len(arrived) == 0; {
-		left := time.Until(end).Truncate(time.Millisecond)
-		if left <= 0 {
-			break
-		}
-		found, err := get[jsonapi.FollowPage](v, "/v1/follow", selection, params{"from": "@" + next, "wait": left, "accept-missed": true})
-		if err != nil || len(found.Events) == 0 {
-			return nil, ignore(err, firn.ErrProgram) // the page shows an event that could not be upcast
-		}
-		for _, e := range found.Events {
-			if time.Now().After(end) {
-				break
-			}
-			if next = fmt.Sprint(e.Position + 1); filter.matches(v.r.Context(), e.Data) {
-				arrived = append(arrived, e.Position)
-			}
-		}
+// check applies the filter to a range of events, until it has enough matches or has done enough for one
+// page. It returns the position of the next event to check, or 0 if there is none.
+func (l *liveView) check(v *visit, selection, events params, matchesMax int) (unread firn.Position, err error) {
+	s, limit := &l.Search, 1000
+	if l.Data == "" {
+		limit = min(limit, matchesMax+1)
 	}
-	return arrived, nil
-}
-
-// readBack fills the page, from Head backwards. It returns the position of the newest event that
-// it has not checked, or 0 if there is none.
-func (l *liveView) readBack(v *visit, selection params) (unread firn.Position, err error) {
-	limit := eventsPerPage + 1
-	if l.Data != "" {
-		limit = 1000
-	}
-	for start, from := time.Now(), firn.PositionPoint(l.Head).String(); ; {
-		found, err := v.events(local, selection, params{"from": from, "backwards": true, "limit": limit})
+	for start, checked := time.Now(), 0; ; {
+		found, err := v.events(local, selection, events, params{"limit": limit})
 		if err != nil {
 			return 0, err
 		}
 		for _, e := range found.Events {
-			tired := l.Checked == filteredEventsMax || l.Checked > 0 && time.Since(start) > filterTimeMax
-			if tired || len(l.Events) == eventsPerPage {
+			tired := checked == filteredEventsMax || checked > 0 && time.Since(start) > filterTimeMax
+			if tired || len(s.Matches) == matchesMax {
 				return e.Position, nil
 			}
-			if l.Checked++; l.Filter.matches(v.r.Context(), e.Data) {
-				l.Events = append(l.Events, e)
+			checked++
+			s.Checked++
+			switch matches, err := l.Filter.matches(v.r.Context(), e.Data); {
+			case err != nil:
+				s.Failures++
+				s.Failed, l.Failure = e.Position, err
+			case matches:
+				s.Matches = append(s.Matches, e.Position)
+				if !l.Resumed { // readOn reads the few that fit
+					l.Events = append(l.Events, e)
+				}
 			}
 		}
 		if !found.More {
 			return 0, nil
 		}
-		if from = found.Next; l.Data == "" { // large events fill a page of the API early
+		if events["from"] = found.Next; l.Data == "" && !l.Resumed { // large events fill a page of the API early
 			return l.Events[len(l.Events)-1].Position - 1, nil
 		}
 	}

@@ -43,7 +43,7 @@ const failuresShown = 5
 func showSQL(v *visit) (answer, error) {
 	s := new(sqlPage)
 	s.sqlAddress, s.Problem = readSQLAddress(v)
-	if next := v.param("await"); next != "" {
+	if next := v.param("await"); next != "" && v.mayWait() {
 		// Whatever ends the wait, the query is asked again: limits on age change views without an event.
 		_, _ = call[jsonapi.Head](v, http.MethodGet, link("/v1/head", params{"wait-for": next, "timeout": "10s"}), nil)
 	}
@@ -119,7 +119,7 @@ func (s *sqlPage) ask(v *visit) (*jsonapi.SQLResult, error) {
 	}
 	s.Commands = v.commands("/v1/sql", streamCommand(s.Query, words...))
 	s.Commands.Body = shell.Quote(strings.TrimSpace(body.String()))
-	result, err := call[jsonapi.SQLResult](v, http.MethodPost, "/v1/sql", body.Bytes())
+	result, err := v.query(request)
 	if err != nil {
 		return nil, err
 	}

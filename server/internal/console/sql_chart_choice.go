@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
@@ -45,6 +46,9 @@ func newChartColumn(c firn.Column, index int, rows [][]any) *chartColumn {
 	column := &chartColumn{name: c.Name}
 	for _, row := range rows {
 		value := row[index]
+		if jsonapi.IsJSONNull(value) {
+			value = nil // a gap too
+		}
 		column.values, column.labels = append(column.values, value), append(column.labels, chartLabel(value))
 		switch _, scale := coordinate(value); {
 		case value == nil:

@@ -76,7 +76,7 @@ func downloadResult(v *visit) (answer, error) {
 // It first asks as the page did. Asking for the position is only the second choice, because that
 // changes now(), and a view may keep no history.
 func askAgain(v *visit, a *sqlAddress) (*jsonapi.SQLResult, error) {
-	result, err := post[jsonapi.SQLResult](v, "/v1/sql", a.request(a.Point))
+	result, err := v.query(a.request(a.Point))
 	if err != nil || v.param("position") == "" {
 		return &result, err
 	}
@@ -90,7 +90,7 @@ func askAgain(v *visit, a *sqlAddress) (*jsonapi.SQLResult, error) {
 		return &result, nil
 	}
 	if rowsDigest(&result) != digest {
-		result, err = post[jsonapi.SQLResult](v, "/v1/sql", a.request(firn.PositionPoint(shown)))
+		result, err = v.query(a.request(firn.PositionPoint(shown)))
 		if err != nil || rowsDigest(&result) != digest {
 			return nil, ignore(err, firn.ErrInvalid, firn.ErrNotFound, firn.ErrBeforeStore)
 		}
@@ -115,6 +115,9 @@ func encodeJSON(r *jsonapi.SQLResult) ([]byte, error) {
 		}
 		o := jsonline.In(line)
 		for i, value := range row {
+			if value == nil {
+				value = []byte("null")
+			}
 			o.JSON(columns[i].Name, value)
 		}
 		line = o.Bytes()

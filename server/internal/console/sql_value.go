@@ -12,16 +12,33 @@ import (
 	"github.com/firndb/firn/internal/encoding/tabular"
 )
 
+// query runs a query. In its result, SQL NULL is empty, so that a JSON null stays apart when rows are sorted.
+func (v *visit) query(request jsonapi.SQLRequest) (jsonapi.SQLResult, error) {
+	r, err := post[jsonapi.SQLResult](v, "/v1/sql", request)
+	for _, row := range r.Rows {
+		for i, raw := range row {
+			if string(raw) == "null" {
+				row[i] = nil
+			}
+		}
+	}
+	for _, place := range r.JSONNulls {
+		r.Rows[place[0]][place[1]] = json.RawMessage("null")
+	}
+	return r, err
+}
+
 // sqlValue reads a value of an answer as one of [firn.SQLResult.Rows]. Every finite number is a
 // json.Number, with all its digits. A compound SELECT can put any value into a column of any type.
 func sqlValue(raw json.RawMessage, kind firn.ColumnType) any {
+	if raw == nil {
+		return nil
+	}
 	var text string
 	switch first := raw[0]; {
-	case first == 'n':
-		return nil
 	case first == '-' || '0' <= first && first <= '9':
 		return json.Number(raw)
-	case kind == firn.JSONColumn:
+	case kind == firn.JSONColumn || first == 'n':
 		return raw
 	case first == 't' || first == 'f':
 		return first == 't'

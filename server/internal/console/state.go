@@ -13,9 +13,9 @@ import (
 type stateTable struct {
 	jsonapi.State
 	Fields   []field
-	Folded   []field // unchanged fields of a large state
-	Omitted  int     // fields beyond fieldsMax
-	Changes  int
+	Folded   []field       // unchanged fields of a large state
+	Omitted  int           // fields beyond fieldsMax
+	Changes  int           // operations of the patch
 	Unblamed bool          // finding the events that set the fields took too long
 	Base     jsonapi.State // what it is compared with
 	Example  string        // a condition that holds for this state
@@ -40,16 +40,16 @@ func (s *streamView) readState(v *visit) error {
 	if unblamed {
 		is, err = s.fieldsAt(v, at)
 	}
-	var was jsonapi.Blame
+	var diff jsonapi.Diff
 	if err == nil {
-		was, err = s.readBase(v)
+		diff, err = s.readDiff(v, at)
 	}
 	if err != nil {
 		s.State.Problem = err
 		return ignore(err, firn.ErrProgram, firn.ErrTooLarge, firn.ErrNotFound, firn.ErrInvalid, firn.ErrTimeout)
 	}
-	s.State = stateTable{State: is.At, Base: was.At, Unblamed: unblamed}
-	s.State.arrange(compareFields(was.Fields, is.Fields))
+	s.State = stateTable{State: is.At, Base: diff.From, Unblamed: unblamed, Changes: len(diff.Patch)}
+	s.State.arrange(markFields(is.Fields, diff.Patch))
 	for _, fields := range [][]field{s.State.Fields, s.State.Folded} {
 		for i, f := range fields {
 			if f.Event != nil {
@@ -100,23 +100,29 @@ func (s *streamView) fieldsAt(v *visit, at firn.Point) (b jsonapi.Blame, err err
 	return b, err
 }
 
-// readBase returns the fields at Compare, or else before the current event.
-func (s *streamView) readBase(v *visit) (base jsonapi.Blame, err error) {
-	at, err := s.parse(v, s.Compare)
-	if err == nil && at.IsZero() {
-		if at = firn.StartPoint(); s.Revision > s.First {
-			at = firn.RevisionPoint(s.Revision - 1)
+// readDiff returns what has changed in Path since Compare, or else since the event before the current one.
+func (s *streamView) readDiff(v *visit, to firn.Point) (diff jsonapi.Diff, err error) {
+	from, err := s.parse(v, s.Compare)
+	if err == nil && from.IsZero() {
+		if from = firn.StartPoint(); s.Revision > s.First {
+			from = firn.RevisionPoint(s.Revision - 1)
 		}
 	}
 	if err == nil {
-		base, err = s.fieldsAt(v, at)
+		diff, err = get[jsonapi.Diff](v, "/v1/diff", s.folded(), params{"from": from, "to": to})
 	}
-	err = ignore(err, firn.ErrNotFound, firn.ErrBeforeStore, firn.ErrDeleted, firn.ErrTombstoned) // no fields then
+	if isAny(err, firn.ErrNotFound, firn.ErrBeforeStore, firn.ErrDeleted, firn.ErrTombstoned) { // there was no state
+		diff, err = get[jsonapi.Diff](v, "/v1/diff", s.folded(), params{"from": firn.StartPoint(), "to": to})
+	}
 	if err != nil && s.Compare != "" && s.note(err) == nil {
 		s.Compare = ""
-		return s.readBase(v)
+		return s.readDiff(v, to)
 	}
-	return base, err
+	diff.Patch = slices.DeleteFunc(diff.Patch, func(op jsonapi.PatchOperation) bool {
+		path, shown := op.Path+"/", s.pointer()+"/"
+		return !strings.HasPrefix(path, shown) && !strings.HasPrefix(shown, path)
+	})
+	return diff, err
 }
 
 var plainPath = regexp.MustCompile(`^(/[A-Za-z_]\w*)+$`)
@@ -131,7 +137,7 @@ func (t *stateTable) arrange(fields []field) {
 			changed = append(changed, f)
 		}
 	}
-	t.Fields, t.Changes = fields, len(changed)
+	t.Fields = fields
 	if len(fields) > unfoldedFieldsMax {
 		t.Fields = changed[:min(len(changed), fieldsMax)]
 		t.Folded = same[:min(len(same), fieldsMax-len(t.Fields))]

@@ -31,8 +31,8 @@ type streamView struct {
 
 	Timeline timeline
 	State    stateTable
-	Found    *jsonapi.Bisection
-	Problems []error // with what the viewer has typed
+	Found    *jsonapi.Bisection // with the latest turn first
+	Problems []error            // with what the viewer has typed
 	Commands commands
 
 	Permanent                      bool // only a person's fields can be erased
@@ -131,7 +131,7 @@ func (s *streamView) FoldInUse() string { return cmp.Or(s.Fold, s.Folds[0]) }
 
 func (s *streamView) folded() params { return params{"stream": s.Name, "fold": s.FoldInUse()} }
 
-// bisect moves the view to the first event after which Since holds.
+// bisect moves the view to the latest event that made Since true.
 func (s *streamView) bisect(v *visit) error {
 	if s.Since == "" {
 		return nil
@@ -140,8 +140,10 @@ func (s *streamView) bisect(v *visit) error {
 	if err != nil {
 		return s.note(err)
 	}
-	if s.Found = &found; found.Found {
-		s.At = fmt.Sprint(found.Event.Revision)
+	slices.Reverse(found.Turns)
+	s.Found = &found
+	if i := slices.IndexFunc(found.Turns, func(t jsonapi.Turn) bool { return t.Holds }); i >= 0 {
+		s.At = fmt.Sprint(found.Turns[i].Event.Revision)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func testState(u user) {
 	now.follow("A month earlier").has("did not exist yet", "days later")
 
 	since := func(condition string) reply { return u.get(order + "&since=" + url.QueryEscape(condition)) }
-	since(`.status == "paid"`).has("became true with revision 1", "no longer true", "As of revision 1")
+	since(`.status == "paid"`).has("It became false with revision 2", "Before that, it became true with revision 1", "no longer true", "As of revision 1")
 	since(`.status == "lost"`).has("was never true")
 	since(`.status ==`).has("unexpected", "As of revision 2")
 	u.get(order+"&at=soon").has(`"soon"`, "As of revision 2")

@@ -57,6 +57,7 @@ func (v *visit) identify() error {
 	if err != nil {
 		return err
 	}
+	v.head = v.readHead()
 	may := func(rights ...string) bool {
 		return c.Admin || slices.ContainsFunc(rights, func(right string) bool { return slices.Contains(c.Rights, right) })
 	}

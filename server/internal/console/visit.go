@@ -27,6 +27,7 @@ type visit struct {
 	r         *http.Request
 	token     string
 	viewer    viewer
+	head      string                // of the store, before the page was read
 	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
 
 	leaderless bool // get reads locally

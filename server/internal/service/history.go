@@ -82,14 +82,25 @@ func (s *Service) Blame(ctx context.Context, q firn.BlameQuery) (b firn.Blame, e
 
 // Bisect is [Service.Bisect], for a caller who may read the stream.
 func (g Guard) Bisect(ctx context.Context, q firn.BisectQuery) (firn.Bisected, error) {
+	b, err := g.Bisection(ctx, q)
+	return b.Bisected, err
+}
+
+// Bisection is [Guard.Bisect] with the latest changes of the condition.
+func (g Guard) Bisection(ctx context.Context, q firn.BisectQuery) (history.Bisection, error) {
 	if err := g.requirePast(ctx, q.Stream, q.Fold, &q.Consistency); err != nil {
-		return firn.Bisected{}, err
+		return history.Bisection{}, err
 	}
-	return g.s.Bisect(ctx, q)
+	return g.s.bisect(ctx, q)
 }
 
 // Bisect is [firn.History.Bisect].
-func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisected, err error) {
+func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (firn.Bisected, error) {
+	b, err := s.bisect(ctx, q)
+	return b.Bisected, err
+}
+
+func (s *Service) bisect(ctx context.Context, q firn.BisectQuery) (b history.Bisection, err error) {
 	err = s.lookAgain(ctx, &q.StateQuery, func(ctx context.Context, l *look) error {
 		condition, err := history.NewCondition(q.Where) // within the caller's turn
 		if err != nil {

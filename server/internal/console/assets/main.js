@@ -3,6 +3,7 @@ import "./copy.js";
 import "./edited.js";
 import "./navigate.js";
 import "./poll.js";
+import "./pulse.js";
 import "./recent.js";
 import "./slider.js";
 import "./time.js";

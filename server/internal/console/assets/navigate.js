@@ -27,24 +27,22 @@ export function nextRequest() {
 /**
  * Shows an address as soon as the viewer stops typing or dragging.
  * @param {string} url
- * @param {typeof fetchPage} [load]
  */
-export function goAtRest(url, load = fetchPage) {
+export function goAtRest(url) {
   nextRequest();
   main.ariaBusy = "true";
-  timer = setTimeout(() => go(url, "replaceState", load), restMillis);
+  timer = setTimeout(() => go(url, "replaceState"), restMillis);
 }
 
 /**
  * Shows an address now.
  * @param {string} url
  * @param {"pushState" | "replaceState"} record
- * @param {typeof fetchPage} [load]
  */
-export async function go(url, record, load = fetchPage) {
+export async function go(url, record) {
   const signal = nextRequest();
   main.ariaBusy = "true";
-  const page = await load(url, signal);
+  const page = await fetchPage(url, signal);
   if (signal.aborted) return;
   main.ariaBusy = null;
   if (!page) return;

@@ -20,7 +20,9 @@ function inUse(region) {
 
 /** @param {string} url */
 async function refresh(url) {
-  const page = await fetchPage(url, nextRequest(), location.href);
+  const address = new URL(url, location.href);
+  if (all("main.behind, #failure:not([hidden])").length > 0) address.searchParams.set("wait", "0");
+  const page = await fetchPage(address.href, nextRequest(), location.href);
   if (!page) return;
   const known = new Set(all("[data-position]").map((row) => row.dataset.position));
   const outdated = all("[data-region]").some(inUse);
@@ -31,9 +33,19 @@ async function refresh(url) {
   }
 }
 
+/** Gives up a poll that may wait on a dead connection. The page is behind until the next one returns. */
+export function catchUp() {
+  if (!main.dataset.poll || main.ariaBusy) return;
+  main.classList.add("behind");
+  nextRequest();
+}
+
+addEventListener("pageshow", (event) => event.persisted && catchUp());
+document.addEventListener("resume", catchUp); // of a tab that the browser had frozen
+
 async function poll() {
-  const paused = document.hidden || main.ariaBusy || all("#refresh:not(:checked)").length > 0;
-  if (main.dataset.poll && !paused && !isBackingOff()) await refresh(main.dataset.poll);
+  if (document.hidden || all("#refresh:not(:checked)").length > 0) catchUp();
+  else if (main.dataset.poll && !main.ariaBusy && !isBackingOff()) await refresh(main.dataset.poll);
   setTimeout(poll, pauseMillis);
 }
 

@@ -54,9 +54,16 @@ function showFailure(reason) {
  */
 export function showRegions(page, keep = () => false) {
   const focused = document.activeElement;
-  for (const next of all("[data-region]", page)) {
+  const changed = all("[data-region]", page).filter(
+    (next) => received.get(next.id) !== next.outerHTML,
+  );
+  const kept = all("[data-region]").filter(
+    (one) => changed.some(({ id }) => id === one.id) && keep(one),
+  );
+  main.classList.toggle("behind", kept.length > 0);
+  for (const next of changed) {
     const region = document.getElementById(next.id);
-    if (!region || received.get(next.id) === next.outerHTML || keep(region)) continue;
+    if (!region || kept.includes(region) || (kept.length > 0 && next.id === "read-at")) continue;
     received.set(next.id, next.outerHTML);
     for (const { name, value } of next.attributes) region.setAttribute(name, value);
     region.replaceChildren(...next.cloneNode(true).childNodes);

@@ -57,9 +57,7 @@ function wouldLoseInput(url) {
 function showOutdated(notice) {
   refusals++;
   refusedAt = Date.now();
-  const [main, failure] = all("main, #failure");
-  // The poll after the sign-in must not wait for an event before it takes the notice away.
-  if (main.dataset.poll) main.dataset.poll = location.href;
+  const [failure] = all("#failure");
   // Replacing the link at each poll would take the focus from it.
   if (failure.innerHTML !== notice.innerHTML) failure.replaceChildren(...notice.childNodes);
   failure.hidden = false;

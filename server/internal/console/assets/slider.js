@@ -2,26 +2,7 @@
 
 import { all, onUpdate, setText } from "./dom.js";
 import { goAtRest } from "./navigate.js";
-import { fetchPage } from "./regions.js";
 import { formatTime } from "./time.js";
-
-const keepMillis = 30_000;
-
-/** @type {Map<string, Document>} */
-const seen = new Map();
-
-/**
- * Sliding back and forth asks for each state once.
- * @type {typeof fetchPage}
- */
-async function fetchOnce(url, signal) {
-  const page = seen.get(url) ?? (await fetchPage(url, signal));
-  if (page && !seen.has(url)) {
-    seen.set(url, page);
-    setTimeout(() => seen.delete(url), keepMillis);
-  }
-  return page;
-}
 
 /** @param {HTMLInputElement} slider */
 function fill(slider) {
@@ -48,7 +29,8 @@ const [moment, slider] = all("#moment, #slider");
 function slideToRevision(revision) {
   slider.ariaValueText = `Revision ${revision}`;
   setText("#as-of", `As of revision ${revision}`);
-  goAtRest(`${moment.dataset.link}&at=${revision}`, fetchOnce);
+  const { link = "", last } = moment.dataset;
+  goAtRest(revision === last ? link : `${link}&at=${revision}`); // there may be later events by now
 }
 
 /** @param {string} step */
@@ -59,7 +41,7 @@ function slideToTime(step) {
   if (!isNow) url.searchParams.set("at", time.toISOString());
   slider.ariaValueText = isNow ? "Now" : `As of ${formatTime(time)}`;
   setText("#as-of", slider.ariaValueText);
-  goAtRest(url.href, isNow ? fetchPage : fetchOnce);
+  goAtRest(url.href);
 }
 
 if (slider instanceof HTMLInputElement) {

@@ -56,4 +56,5 @@ if (choice instanceof HTMLSelectElement) {
     showTimes(choice.value);
   });
   onUpdate(() => showTimes(choice.value));
+  setInterval(() => choice.value === "relative" && showTimes(choice.value), 1000);
 }

@@ -83,13 +83,16 @@ func testSlider(b tab) {
 	}
 	want := func(requests chan string, revision string) {
 		b.Helper()
-		select {
-		case got := <-requests:
-			if got != "name=order-1042&at="+revision {
-				b.Fatalf("the request %s; want revision %s", got, revision)
+		got := ""
+		for late := time.After(patience); got == "" || got == "head"; { // the queries of the pulse
+			select {
+			case got = <-requests:
+			case <-late:
+				b.Fatalf("no request for revision %s", revision)
 			}
-		case <-time.After(patience):
-			b.Fatalf("no request for revision %s", revision)
+		}
+		if got != "name=order-1042&at="+revision {
+			b.Fatalf("the request %s; want revision %s", got, revision)
 		}
 	}
 	b.hold.Store(true)

@@ -126,9 +126,10 @@ func bisect(ctx context.Context, c *Call) (*jsonapi.Bisection, error) {
 	if c.Err != nil {
 		return nil, c.Err
 	}
-	b, err := c.Guard.Bisect(ctx, q)
+	b, err := c.Guard.Bisection(ctx, q)
 	return &jsonapi.Bisection{
 		At: stateOf(&b.State), Found: b.Found, Event: eventInfoOf(b.Event), State: b.HasState, Had: b.Had,
-		AtStart: b.AtStart, AtEnd: b.AtEnd, Exact: b.Exact, Skipped: b.Skipped,
+		AtStart: b.AtStart, AtEnd: b.AtEnd, Exact: b.Exact, Skipped: b.Skipped, Changes: b.Changes,
+		Turns: mapped(b.Turns, func(t *history.Turn) jsonapi.Turn { return jsonapi.Turn{Event: *eventInfoOf(t.Event), Holds: t.Holds} }),
 	}, err
 }
