@@ -60,6 +60,13 @@ func testLiveData(u user) {
 	filtered(".n = 5").has("use ==")
 	filtered(".total < 50").has("The condition failed on", "// 0")
 	u.get(fmt.Sprint("live?category=sale&data=1099&await=", last-1099)).has(`{"n":1099}`).lacks(`{"n":1098}`)
+
+	u.write("lot-1", `{"n":1}`, `"no object"`)
+	first := u.get("live?stream=lot-&data=.n>0").has(`{"n":1}`, "failed on 1 event")
+	u.write("lot-2", `{"n":0}`, `{"n":2}`)
+	second := first.poll().has(`{"n":2}`, `{"n":1}`, "failed on 1 event", "The first failure").lacks(`{"n":0}`).lacks("Older events")
+	u.write("lot-3", numbered(51, `{"n":10%02d}`)...)
+	second.poll().has(`{"n":1050}`, `{"n":1001}`, "1 more event arrived").lacks(`{"n":1000}`).follow("Older events").has(`{"n":1000}`, `{"n":1}`)
 }
 
 func testRetries(u user) {

@@ -34,7 +34,7 @@ type liveSearch struct {
 	Through, Older    firn.Position   // the events after Older were searched, up to Through
 	Matches           []firn.Position // newest first
 	Checked, Failures int
-	Failed            firn.Position // the last event searched on which the condition failed
+	Failed            firn.Position // the first event searched on which the condition failed
 }
 
 const (
@@ -139,7 +139,7 @@ func (l *liveView) readOn(v *visit, selection params, head firn.Position) error 
 		}
 		if matches, err := l.Filter.matches(v.r.Context(), found.Events[0].Data); err != nil {
 			l.Failure = err
-		} else if matches {
+		} else if matches && p != s.Failed {
 			s.Matches, l.Events = append(s.Matches, p), append(l.Events, found.Events[0])
 		}
 	}
@@ -167,8 +167,9 @@ func (l *liveView) check(v *visit, selection, events params, matchesMax int) (un
 			s.Checked++
 			switch matches, err := l.Filter.matches(v.r.Context(), e.Data); {
 			case err != nil:
-				s.Failures++
-				s.Failed, l.Failure = e.Position, err
+				if s.Failures++; s.Failures == 1 {
+					s.Failed, l.Failure = e.Position, err
+				}
 			case matches:
 				s.Matches = append(s.Matches, e.Position)
 				if !l.Resumed { // readOn reads the few that fit

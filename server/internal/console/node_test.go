@@ -36,7 +36,7 @@ func TestConsole(t *testing.T) {
 		"sorting": testSorting, "download": testDownload, "chart": testChart, "functions": testFunctions,
 		"query marks": testQueryMarks, "definition marks": testDefinitionMarks, "bundle": testBundle,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
-		"other actor": testFormOfOtherActor, "snapshots": testSnapshots, "event table": testEventTable, "initial value": testInitialValue,
+		"state diff": testStateDiff, "other actor": testFormOfOtherActor, "snapshots": testSnapshots, "event table": testEventTable, "initial value": testInitialValue,
 		"outstanding": testOutstanding, "outstanding without events": testOutstandingWithoutEvents, "unchecked": testOutstandingUnchecked,
 		"pause and rewind": testPauseAndRewind, "redeliver": testRedeliver, "correlation": testCorrelation, "same append": testSameAppend,
 	} {

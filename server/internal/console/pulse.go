@@ -36,7 +36,12 @@ var undated = []string{"append", "check", "editor", "tables"}
 
 // date makes a page say when it was read, for as long as it does not follow the store.
 func (p *page) date(v *visit) {
-	if v.r.Method == http.MethodGet && p.Section != "sign-in" && !slices.Contains(undated, p.template) {
-		p.Head, p.Follows = v.head, p.Poll != "" && !strings.HasPrefix(p.Poll, "tables")
+	switch {
+	case p.Section == "sign-in" || slices.Contains(undated, p.template):
+	case v.r.Method == http.MethodGet:
+		p.Head = v.head
+	case p.Poll != "" || p.template == "erase": // other answers to a form have no address to reload
+		p.Head = v.readHead() // after the form's own change
 	}
+	p.Follows = p.Poll != "" && !strings.HasPrefix(p.Poll, "tables")
 }

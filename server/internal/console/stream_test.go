@@ -28,11 +28,21 @@ func testState(u user) {
 
 	since := func(condition string) reply { return u.get(order + "&since=" + url.QueryEscape(condition)) }
 	since(`.status == "paid"`).has("It became false with revision 2", "Before that, it became true with revision 1", "no longer true", "As of revision 1")
+	u.write("flag-1", numbered(30, `{"n":%d}`)...)
+	u.get("stream?name=flag-1&since="+url.QueryEscape(".n % 2 == 1")).
+		has("after 29 changes", "It became true with revision 29", "false with revision 10", "It was first true at revision 1.").lacks("revision 9,")
 	since(`.status == "lost"`).has("was never true")
 	since(`.status ==`).has("unexpected", "As of revision 2")
 	u.get(order+"&at=soon").has(`"soon"`, "As of revision 2")
 	u.get(order+"&at=3").has("no revision 3", "As of revision 2")
 	u.get(order+"&compare=soon").has(`"soon"`, "2 changes by this event")
+}
+
+func testStateDiff(u user) {
+	u.write("morph-1", `{"a":1,"l":[{"x":1},{"x":2}]}`, `{"a":{"b":2},"l":[{"x":0,"y":0},{"x":1},{"x":2}]}`, `{"a":3}`)
+	u.get("stream?name=morph-1&at=1").has("2 changes", "a/b (added) 2", "a (removed) 1", "l/0/x (added) 0", "l/0/y (added) 0", "l/1/x 1")
+	u.get("stream?name=morph-1&at=1&path=l/0/y").has("1 change", "l/0/y (added) 0").lacks("(removed)")
+	u.get("stream?name=morph-1").has("1 change", `a (changed) {"b":2} → 3`)
 }
 
 func numbered(n int, format string) (all []string) {

@@ -1789,7 +1789,7 @@ components:
       description: "The layers that are archived in the bucket, and what is on the disk of the node that served the request"
     Bisection:
       type: object
-      required: [at, found, at_start, at_end, exact]
+      required: [at, found, at_start, at_end, exact, changes, turns]
       properties:
         at: {$ref: "#/components/schemas/State"}
         found: {type: boolean}
@@ -1800,6 +1800,8 @@ components:
         at_end: {type: boolean, description: The condition holds after the last event}
         exact: {type: boolean, description: Every event was checked}
         skipped: {type: integer, description: 'The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers'}
+        changes: {type: integer, description: How often the condition began or ceased to hold after the first event}
+        turns: {type: array, items: {$ref: "#/components/schemas/Turn"}, description: 'The latest 20 events at which it began or ceased to hold, oldest first'}
     Blame:
       type: object
       required: [at, fields]
@@ -2606,6 +2608,7 @@ components:
         static_types: {type: array, items: {type: [string, 'null']}, description: 'Each column''s type if it can be inferred from the statement alone, or null. Omitted if all are null'}
         warnings: {type: array, items: {$ref: "#/components/schemas/SQLWarning"}, description: Omitted if there are none}
         elapsed_ms: {type: number, description: 'How long the query took on the node, including waiting. Omitted in the results of a watch'}
+        json_nulls: {type: array, items: {type: array, items: {type: integer}}, description: 'The row and column, counted from 0, of each `null` in `rows` that is the JSON value and not SQL NULL. Omitted if there are none'}
         checkpoint_time: {type: string, format: date-time, description: The time of the event at `position`}
     SQLWarning:
       type: object
@@ -2871,6 +2874,12 @@ components:
         stream: {type: string}
         before: {type: integer, description: The first revision to keep}
         expect: {$ref: "#/components/schemas/Expectation"}
+    Turn:
+      type: object
+      required: [event, holds]
+      properties:
+        event: {$ref: "#/components/schemas/EventInfo"}
+        holds: {type: boolean, description: The condition holds after the event}
     TypeCount:
       type: object
       required: [type, schema, events, changed, failed]

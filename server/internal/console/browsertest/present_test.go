@@ -1,7 +1,6 @@
 package browsertest
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,30 +10,27 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 )
 
-// trio is three nodes, each a process of its own, and a proxy in front of a follower.
+// trio is three nodes, each a process of its own, and a proxy in front of n1.
 type trio struct {
 	tab
-	nodes          map[string]*exec.Cmd
-	leader, server string
-	address        string // of server, for commands
+	nodes map[string]*exec.Cmd
 
-	pulses *atomic.Int64
-	pages  *sync.RWMutex // while it is locked, the proxy passes on only pulses and assets
+	// While one of these is locked, the proxy holds the overview, or the slow query.
+	overview, query *sync.RWMutex
 }
 
 // TestPresent checks that no page shows an old or a partial truth as the present.
 func TestPresent(t *testing.T) {
 	c := startTrio(t)
+	finishSlowQuery := beginSlowQuery(c)
 	for _, step := range []struct {
 		name string
 		test func(trio)
@@ -48,7 +44,7 @@ func TestPresent(t *testing.T) {
 		{"pages that do not follow", testDatedPages},
 		{"live search", testLiveSearch},
 		{"hidden tab", testHiddenTab},
-		{"slow query", testSlowIsNoFailure},
+		{"slow query", finishSlowQuery},
 		{"hang and new leader", testHangAndNewLeader},
 	} {
 		t.Run(step.name, func(t *testing.T) {
@@ -62,7 +58,7 @@ func startTrio(t *testing.T) trio {
 	first, err := strconv.Atoi(*port)
 	must(t, err)
 	address := func(id string, offset int) string { return fmt.Sprint("127.0.0.1:", first+offset+int(id[1]-'1')) }
-	c := trio{nodes: map[string]*exec.Cmd{}, pulses: new(atomic.Int64), pages: new(sync.RWMutex)}
+	c := trio{nodes: map[string]*exec.Cmd{}, overview: new(sync.RWMutex), query: new(sync.RWMutex)}
 	members := "n1=" + address("n1", 10) + ",n2=" + address("n2", 10) + ",n3=" + address("n3", 10)
 	for _, id := range []string{"n1", "n2", "n3"} {
 		serve := exec.CommandContext(t.Context(), *binary, "serve", "--id", id, "--dir", t.TempDir(), "--listen", address(id, 0),
@@ -76,21 +72,18 @@ func startTrio(t *testing.T) trio {
 	c.use(desktop)
 	c.keepVisible()
 	shell(t, `for try in $(seq 600); do firn append first-1 --type Noted 2>&1 && exit; sleep 0.1; done; exit 1`)
-	var status struct{ Leader string }
-	must(t, json.Unmarshal([]byte(shell(t, "firn status")), &status))
-	c.leader, c.server = status.Leader, map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}[status.Leader]
-	c.address = address(c.server, 0)
 
 	forward := &httputil.ReverseProxy{
-		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(&url.URL{Scheme: "http", Host: address(c.server, 20)}) },
+		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(&url.URL{Scheme: "http", Host: address("n1", 20)}) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, "/pulse") {
-			defer c.pulses.Add(1)
-		} else if !strings.Contains(r.URL.Path, "/assets/") {
-			c.pages.RLock()
-			c.pages.RUnlock() //nolint:staticcheck // it only waits
+		if r.URL.Path == "/console/" {
+			c.overview.RLock()
+			defer c.overview.RUnlock()
+		} else if r.URL.Query().Get("q") == slowQuery {
+			c.query.RLock()
+			defer c.query.RUnlock()
 		}
 		forward.ServeHTTP(w, r)
 	}))
@@ -107,16 +100,28 @@ func (b tab) keepVisible() {
 // note appends an event of the type Noted for each data.
 func (c trio) note(stream string, data ...string) {
 	c.Helper()
-	script := `stream=$1 address=$2; shift 2; printf '{"type":"Noted","data":%s}\n' "$@" | firn append "$stream" --stdin --addr "$address"`
-	shell(c.T, script, append([]string{stream, c.address}, data...)...)
+	script := `stream=$1; shift; printf '{"type":"Noted","data":%s}\n' "$@" | firn append "$stream" --stdin`
+	shell(c.T, script, append([]string{stream}, data...)...)
 }
 
-// holdPages makes every page slow, until the function is called or the test ends.
-func (c trio) holdPages() (release func()) {
-	c.pages.Lock()
-	release = sync.OnceFunc(c.pages.Unlock)
+// delay holds requests until the function is called or the test ends.
+func (c trio) delay(requests *sync.RWMutex) (release func()) {
+	requests.Lock()
+	release = sync.OnceFunc(requests.Unlock)
 	c.Cleanup(release)
 	return release
+}
+
+// another opens a tab that stays visible beside the first.
+func (c trio) another(address string) tab {
+	ctx, closeTab := chromedp.NewContext(c.ctx)
+	c.Cleanup(closeTab)
+	_, err := chromedp.Run(ctx, chromedp.Evaluate[bool]("true")) // a tab ends with the context of its first action
+	must(c.T, err)
+	b := tab{c.T, c.cluster, ctx}
+	b.keepVisible()
+	b.open(address)
+	return b
 }
 
 func (b tab) shows(selector string, visible bool) {
@@ -177,12 +182,13 @@ func testPlanOfNewField(c trio) {
 
 func testSpaces(c trio) {
 	const text = "two  spaces"
-	position := shell(c.T, `firn append "gap-$1" --type "$1" --actor "$1" --data "{\"$1\":\"$1\"}" | grep -o '"position":[0-9]*' | head -1 | cut -d: -f2`, text)
+	shell(c.T, `firn append "gap-$1" --type "$1" --actor "$1" --data "{\"$1\":\"$1\"}"`, text)
+	position := strings.Fields(shell(c.T, `firn sql -o csv "SELECT max(position) AS p FROM events"`))[1]
 	name := url.QueryEscape("gap-" + text)
 	const collapsed = `[...document.querySelectorAll("main *:not(option, textarea)")]
 		.filter(e => [...e.childNodes].some(n => n.nodeValue?.includes(%q)) && getComputedStyle(e).whiteSpaceCollapse != "preserve").map(e => e.outerHTML)`
 	for _, address := range []string{
-		"stream?name=" + name, "stream?view=events&name=" + name, "event?position=" + strings.TrimSpace(position),
+		"stream?name=" + name, "stream?view=events&name=" + name, "event?position=" + position,
 		"streams", "live", "search?all=1&q=spaces", "sql?q=" + url.QueryEscape("SELECT stream, data FROM events"),
 	} {
 		c.open(address)
@@ -235,20 +241,17 @@ func testLiveSearch(c trio) {
 	c.open("live?data=ada")
 	c.reads(streams, "guest-2|guest-1")
 
-	release := c.holdPages() // so that one update has more to search than it may
-	c.note("other-1", "{}")  // ends a poll that has passed the proxy
-	shell(c.T, `for n in 1 2 3 4 5 6; do yes '{"type":"Noted","data":{}}' | head -8500 | firn append noise-$n --stdin; done`)
-	c.note("guest-3", `{"who":"Ada"}`)
-	eval[bool](c.tab, `document.addEventListener("updated", () => { window.wasBehind ||= !!document.querySelector("#behind") }); true`)
-	release()
-	c.reads(streams, "guest-3|guest-2|guest-1")
-	c.until(`wasBehind && !document.querySelector("#behind")`)
-
 	c.activate("#pause")
 	c.sees("#mode", "paused")
-	c.reads(streams, "guest-3|guest-2|guest-1")
+	shell(c.T, `for n in $(seq 13); do yes '{"type":"Noted"}' | head -4000 | firn append noise-$n --stdin; done`) // too many for one update
+	c.note("guest-3", `{"who":"Ada"}`)
+	if page := eval[string](c.tab, `fetch(resume.href).then(r => r.text())`); !strings.Contains(page, "faster than this page can search") {
+		c.Error("the page does not say that it is behind")
+	}
 	c.activate("#resume")
+	c.reads(streams, "guest-3|guest-2|guest-1")
 	c.sees("#mode", "following")
+
 	shell(c.T, "firn delete guest-2")
 	c.reads(streams, "guest-3|guest-1")
 	shell(c.T, "firn erase --stream guest-1 --yes")
@@ -262,7 +265,7 @@ func testHiddenTab(c trio) {
 	c.shows(allIsWell, true)
 	eval[bool](c.tab, `Object.defineProperty(document, "hidden", {value: true, configurable: true}); true`)
 	c.shows(allIsWell, false)
-	release := c.holdPages()
+	release := c.delay(c.overview)
 	eval[bool](c.tab, `delete document.hidden`)
 	c.shows("#read-at", true)
 	release()
@@ -270,37 +273,32 @@ func testHiddenTab(c trio) {
 	c.shows("#read-at", false)
 }
 
-func testSlowIsNoFailure(c trio) {
-	c.open("sql?q=SELECT+1")
-	release := c.holdPages()
-	eval[bool](c.tab, `editor.value = "SELECT 4711"; editor.form.requestSubmit(); true`)
-	// So many pulses take longer than the browser waits for one.
-	for enough, start := c.pulses.Load()+4, time.Now(); c.pulses.Load() < enough || !eval[bool](c.tab, `silent.hidden`); time.Sleep(30 * time.Millisecond) {
-		if time.Since(start) > patience {
-			c.Fatal("the page does not hear the node")
+const slowQuery = "SELECT 4711"
+
+// beginSlowQuery lets the query wait while other cases run.
+func beginSlowQuery(c trio) (finish func(trio)) {
+	b, release := c.another("sql"), c.delay(c.query)
+	eval[bool](b, `editor.value = %q; editor.form.requestSubmit(); performance.clearResourceTimings(); true`, slowQuery)
+	return func(c trio) {
+		b.T = c.T
+		// So many pulses take longer than the browser waits for one.
+		const pulses = `performance.getEntriesByType("resource").filter(e => e.name.includes("/pulse")).length`
+		failure := eval[string](b, `(async () => {
+			while (%s < 5 || !silent.hidden) await new Promise(wake => setTimeout(wake, 30));
+			return failure.textContent;
+		})()`, pulses)
+		if failure != "" {
+			c.Errorf("the page says: %s", failure)
 		}
+		release()
+		b.sees("#grid td", "4711")
 	}
-	if !eval[bool](c.tab, `failure.hidden`) {
-		c.Errorf("the page says: %s", c.text("#failure"))
-	}
-	release()
-	c.sees("#grid td", "4711")
 }
 
 func testHangAndNewLeader(c trio) {
-	another := func(address string) tab {
-		ctx, closeTab := chromedp.NewContext(c.ctx)
-		c.Cleanup(closeTab)
-		_, err := chromedp.Run(ctx, chromedp.Evaluate[bool]("true")) // the tab ends with the context of its first action
-		must(c.T, err)
-		b := tab{c.T, c.cluster, ctx}
-		b.keepVisible()
-		b.open(address)
-		return b
-	}
 	c.open("")
-	live := another("live?category=door")
-	query := another("sql?live=1&q=" + url.QueryEscape("SELECT max(stream) FROM events WHERE category = 'door'"))
+	live := c.another("live?category=door")
+	query := c.another("sql?live=1&q=" + url.QueryEscape("SELECT max(stream) FROM events WHERE category = 'door'"))
 	areCurrent := func(current bool) {
 		c.Helper()
 		for _, b := range []tab{c.tab, live, query} {
@@ -309,18 +307,15 @@ func testHangAndNewLeader(c trio) {
 		}
 	}
 	areCurrent(true)
-	must(c.T, c.nodes[c.server].Process.Signal(syscall.SIGSTOP))
+	must(c.T, c.nodes["n1"].Process.Signal(syscall.SIGSTOP))
 	areCurrent(false)
 	c.sees("#silent", "This page is out of date")
-	must(c.T, c.nodes[c.server].Process.Signal(syscall.SIGCONT))
+	must(c.T, c.nodes["n1"].Process.Signal(syscall.SIGCONT))
 	areCurrent(true)
 
 	const leader = `document.querySelector("#nodes tr:has(.info) .name")?.textContent`
-	c.until(leader)
+	c.until(leader + ` && ` + leader + ` != "n1"`) // the others have gone on without it
 	old := eval[string](c.tab, leader)
-	if old == c.server {
-		c.Fatalf("%s has become the leader while it was stopped", old)
-	}
 	must(c.T, c.nodes[old].Process.Kill())
 	c.until(leader+` && `+leader+` != %q`, old)
 	c.sees("#health .concerns", old)
