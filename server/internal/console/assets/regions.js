@@ -54,20 +54,20 @@ function showFailure(reason) {
  */
 export function showRegions(page, keep = () => false) {
   const focused = document.activeElement;
-  const changed = all("[data-region]", page).filter(
-    (next) => received.get(next.id) !== next.outerHTML,
-  );
-  const kept = all("[data-region]").filter(
-    (one) => changed.some(({ id }) => id === one.id) && keep(one),
-  );
-  main.classList.toggle("behind", kept.length > 0);
-  for (const next of changed) {
+  let isBehind = false;
+  // The date is near the top. It comes last here, and stays if a region does.
+  for (const next of all("[data-region]", page).reverse()) {
     const region = document.getElementById(next.id);
-    if (!region || kept.includes(region) || (kept.length > 0 && next.id === "read-at")) continue;
+    if (!region || received.get(next.id) === next.outerHTML) continue;
+    if (next.id === "read-at" ? isBehind : keep(region)) {
+      isBehind = true;
+      continue;
+    }
     received.set(next.id, next.outerHTML);
     for (const { name, value } of next.attributes) region.setAttribute(name, value);
     region.replaceChildren(...next.cloneNode(true).childNodes);
   }
+  main.classList.toggle("behind", isBehind);
   if (focused && !focused.isConnected) focusTwin(focused);
   main.dataset.poll = page.querySelector("main")?.dataset.poll;
   showFailure("");

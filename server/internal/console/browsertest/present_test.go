@@ -220,7 +220,7 @@ func testDatedPages(c trio) {
 	c.sees("#state", "0 → 1")
 	c.note("dial-1", `{"n":2}`)
 	c.shows("#read-at span", true)
-	c.sees("#read-at", "The store has changed")
+	c.sees("#read-at", "Store changed")
 
 	c.press("#slider", kb.Home)
 	c.until(`location.search.endsWith("at=0") && slider.max == 2`)
@@ -271,6 +271,10 @@ func testHiddenTab(c trio) {
 	release()
 	c.shows(allIsWell, true)
 	c.shows("#read-at", false)
+
+	c.activate("#latest summary") // an open row holds back the list
+	c.note("held-1", "{}")
+	c.shows("#read-at", true)
 }
 
 const slowQuery = "SELECT 4711"
