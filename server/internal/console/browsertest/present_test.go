@@ -65,7 +65,7 @@ func startTrio(t *testing.T) trio {
 			"--peer", address(id, 10), "--http", address(id, 20), "--bootstrap", members)
 		serve.Stderr = t.Output()
 		must(t, serve.Start())
-		t.Cleanup(func() { serve.Wait() })
+		t.Cleanup(func() { _ = serve.Wait() }) // it is killed
 		c.nodes[id] = serve
 	}
 	c.tab = tab{t, &cluster{}, startBrowser(t)}
