@@ -38,6 +38,8 @@ type page struct {
 	Search  string // the text in the search box
 	Viewer  viewer // set by send
 	Local   bool   // set by send: the data may be stale
+	Head    string // set by date; "": the page has no date
+	Follows bool   // set by date: Poll refreshes all of the page
 
 	Outdated error // set by confirm: why the page asks again
 
@@ -51,6 +53,7 @@ func (p page) send(v *visit) {
 	if v.outcome() != "" {
 		p.Address = v.addressWithoutOutcome()
 	}
+	p.date(v)
 	var b bytes.Buffer
 	t := v.templates()
 	var err error

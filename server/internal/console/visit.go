@@ -29,6 +29,7 @@ type visit struct {
 	token     string
 	viewer    viewer
 	absolute  string                // the address, if pinTimes has changed it
+	head      string                // of the store, before the page was read
 	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
 
 	leaderless bool // get reads locally

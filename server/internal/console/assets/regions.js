@@ -54,13 +54,20 @@ function showFailure(reason) {
  */
 export function showRegions(page, keep = () => false) {
   const focused = document.activeElement;
-  for (const next of all("[data-region]", page)) {
+  let isBehind = false;
+  // The date is near the top. It comes last here, and stays if a region does.
+  for (const next of all("[data-region]", page).reverse()) {
     const region = document.getElementById(next.id);
-    if (!region || received.get(next.id) === next.outerHTML || keep(region)) continue;
+    if (!region || received.get(next.id) === next.outerHTML) continue;
+    if (next.id === "read-at" ? isBehind : keep(region)) {
+      isBehind = true;
+      continue;
+    }
     received.set(next.id, next.outerHTML);
     for (const { name, value } of next.attributes) region.setAttribute(name, value);
     region.replaceChildren(...next.cloneNode(true).childNodes);
   }
+  main.classList.toggle("behind", isBehind);
   if (focused && !focused.isConnected) focusTwin(focused);
   main.dataset.poll = page.querySelector("main")?.dataset.poll;
   showFailure("");
