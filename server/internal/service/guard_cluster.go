@@ -16,7 +16,8 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 		return wire.ClusterStatus{}, err
 	}
 	status, err := g.s.options.Node.Status()
-	if b := status.Bucket; b != nil && !g.seesBucket(ctx) {
+	who, unknown := g.resolve(ctx)
+	if b := status.Bucket; b != nil && (unknown != nil || !who.seesBucket()) {
 		b.URL, b.Endpoint = "", ""
 		texts := []*string{&b.Trouble, &b.Advice, &b.Loss}
 		if b.Archive != nil {
@@ -55,9 +56,8 @@ func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
 }
 
 // seesBucket reports whether the caller may know where the backups are.
-func (g Guard) seesBucket(ctx context.Context) bool {
-	who, err := g.resolve(ctx)
-	return err == nil && (who.CoversSome(firn.RightBackup, "") || who.CoversSome(firn.RightOperate, ""))
+func (who principal) seesBucket() bool {
+	return who.CoversSome(firn.RightBackup, "") || who.CoversSome(firn.RightOperate, "")
 }
 
 // LeaderAddress returns the address of one of the leader's doors. It returns "" if

@@ -824,7 +824,7 @@ paths:
         - {$ref: "#/components/parameters/timeout"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ParkedSelection"}}}}
       responses:
-        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Count"}}}}
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Unparked"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/drop:
     post:
@@ -836,7 +836,7 @@ paths:
         - {$ref: "#/components/parameters/timeout"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ParkedSelection"}}}}
       responses:
-        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Count"}}}}
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Unparked"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/rewind:
     post:
@@ -865,9 +865,10 @@ paths:
     post:
       operationId: resumeGroup
       tags: [groups]
-      summary: Resume a paused group
+      summary: Resume a paused group, or one that has stopped because it has lost events
       parameters:
         - {$ref: "#/components/parameters/group"}
+        - {name: plan, in: query, schema: {type: string}, description: 'Resume the group only if it still has this `plan`, so that no further loss is accepted unseen'}
         - {$ref: "#/components/parameters/timeout"}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}}
@@ -2053,6 +2054,7 @@ components:
         force: {type: boolean, description: 'Also change the data of other subjects or tenants, and cancel schedules with their events. Also delete snapshots that cover hidden events, so that the stream''s state loses those events. Also replace values on which a fold''s constraints depend. With stream prefixes, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
         accept_findings: {type: boolean, description: 'Succeed in spite of findings, because they are false alarms or cannot be removed. The record keeps them'}
         stream_prefixes: {type: array, items: {type: string}, minItems: 1, maxItems: 256, description: 'Erase every stream that begins with one of these, with its metadata and schedules'}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     Erasure:
       type: object
       required: [id, events, schedules, purged]
@@ -2089,6 +2091,7 @@ components:
         groups_checked: {type: boolean, description: The store has looked for such groups. Earlier releases do not look for them}
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
         incomplete: {type: boolean, description: 'The findings show that personal data remains, and nobody has accepted them'}
+        plan: {type: string, description: Only in a dry run. Send it with the erasure}
     ErasureFinding:
       type: object
       required: [kind]
@@ -2310,6 +2313,7 @@ components:
         waiting_estimated: {type: boolean, description: That number is from an earlier or incomplete count}
         progress_hidden: {type: boolean, description: 'The caller has `define`, but may neither read nor consume the group''s streams. All positions, counts and rates are then 0, and mean nothing'}
         lost: {type: string, description: The events that a scavenge has removed before the group settled them. It delivers nothing until it is resumed}
+        plan: {type: string, description: For a request to resume the group. Lists do not have it}
     GroupList:
       type: object
       required: [groups]
@@ -2475,6 +2479,7 @@ components:
         all: {type: boolean}
         dry_run: {type: boolean, description: Only count the events}
         position: {type: integer}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     PatchOperation:
       type: object
       required: [op, path]
@@ -2579,6 +2584,7 @@ components:
         pending: {type: integer, description: In flight or yet to come. They are delivered only once}
         through: {type: integer, description: The position up to which events were selected}
         estimated: {type: boolean, description: 'Fewer may arrive, because a KurrentDB subscription skips the events outside its own filter'}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     Redelivery:
       type: object
       description: An event must match the group's filter and every field that is given.
@@ -2591,6 +2597,7 @@ components:
         where: {type: string, description: A jq condition on the event's data. `$event` is the whole event}
         through: {type: integer, description: 'That of a dry run, to leave out the events that were appended since'}
         dry_run: {type: boolean, description: Only count the events}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     ReportedWarning:
       type: object
       required: [name, text]
@@ -2615,6 +2622,7 @@ components:
       properties:
         to: {type: string, description: 'The group continues after this position or timestamp, or at `start` or `end`'}
         dry_run: {type: boolean, description: Only report what would be redelivered}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     Rewound:
       type: object
       required: [from, to, redelivered]
@@ -2622,6 +2630,7 @@ components:
         from: {type: integer, description: The position that the group had passed before}
         to: {type: integer, description: The position that it has passed afterwards}
         redelivered: {type: integer, description: The number of matching events that are delivered again}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     SQLRequest:
       type: object
       required: [sql]
@@ -2955,6 +2964,12 @@ components:
       properties:
         name: {type: string, description: For `accept`}
         text: {type: string}
+    Unparked:
+      type: object
+      required: [count]
+      properties:
+        count: {type: integer}
+        plan: {type: string, description: 'A dry run returns this. If a change has it, the change fails with `conflict` unless its object, that object''s version and the kind of effect are the same as in the dry run. Counts may differ'}
     Unsettled:
       type: object
       required: [events, more]

@@ -34,7 +34,8 @@ function restore() {
   const draft = JSON.parse(sessionStorage.getItem(key) ?? "{}");
   for (const field of fields()) {
     const value = draft[field.id || field.name] ?? field.value;
-    if (value === field.value) continue;
+    const isInAddress = value === new URLSearchParams(location.search).get(field.name);
+    if (value === field.value || isInAddress) continue;
     field.value = value;
     field.dispatchEvent(new Event("change"));
     if (field.type !== "hidden") offerDiscard();

@@ -143,6 +143,9 @@ func testHolds(b tab) {
 	b.sees("#settings", "No limit")
 	b.picture("group-stopped")
 	b.activate("#resume")
+	b.sees("h1", "without the events that it has lost?")
+	b.audit("continue")
+	b.activate("#confirm")
 	b.until(`document.getElementById("pause") && !document.getElementById("progress").textContent.includes("lost")`)
 }
 
