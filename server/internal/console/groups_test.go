@@ -20,6 +20,8 @@ func testPauseAndRewind(u user) {
 	u.get("rewind?group=tape&to=start").has("deliver 2 events again?").submit().has("It delivers 2 events again")
 	u.get("rewind?group=tape&to=end").has("skip 2 events?")
 	paused.submit("do", "delete").is(http.StatusBadRequest)
+	u.post("continue", url.Values{"group": {"tape"}, "plan": {"of-another-version"}}).is(http.StatusConflict).has("the group tape has changed")
+	u.get("group?name=tape").has("This group is paused")
 	paused.submit("do", "resume").is(http.StatusOK).lacks("This group is paused")
 	u.acknowledge("tape", "Noted", "Noted")
 	u.post("group", url.Values{"group": {"tape"}, "do": {"pause"}, "back": {"//elsewhere.example"}}).leadsTo("./")

@@ -75,7 +75,7 @@ func (c *parkedChange) ask(v *visit) (page, error) {
 			return page{}, err
 		}
 	}
-	c.Plan = strings.Join(plans, " ")
+	c.Plan = strings.TrimSpace(strings.Join(plans, " "))
 	return page{template: "parked", data: c, Title: c.Verb + " parked events", Section: "groups"}, nil
 }
 
