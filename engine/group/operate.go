@@ -7,7 +7,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/planned"
 )
 
@@ -138,7 +137,7 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 			found := uint64(0)
 			for i := range page.Asides {
 				a := &page.Asides[i]
-				if !selects(a) || !planned.Covers(ctx, record.Time(int64(a.Parked))) {
+				if !selects(a) || !isInPlan(ctx, a) {
 					continue
 				}
 				if err := each(f, a); err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/planned"
 )
 
 // Rewind makes the group start again after a position. Parked events up to
@@ -26,19 +27,18 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 	if done.Redelivered, err = c.reader.countSelected(ctx, new(c.settings()), to, v.flowPassed); err != nil {
 		return done, err
 	}
-	checkPlan := func(skips bool) error { return CheckPlan(ctx, c.o.Engine, c.name, to, skips) }
 	if dryRun {
-		return done, checkPlan(to > done.From)
+		return done, c.checkRewindPlan(ctx, done.From, to)
 	}
 	if to > v.stored && c.settings().Paused {
 		// A rewind stores where it came from as Reached. So only a second one shows staysRewound, also on
 		// a new leader, that the group was moved forward.
-		if err := c.rewindTo(ctx, to, checkPlan); err != nil {
+		if err := c.rewindTo(ctx, to); err != nil {
 			return done, err
 		}
-		checkPlan = func(bool) error { return nil }
+		ctx, _ = planned.With(ctx, "") // the first one has outdated the plan
 	}
-	return done, c.rewindTo(ctx, to, checkPlan)
+	return done, c.rewindTo(ctx, to)
 }
 
 // skipsAfter returns the position after which a rewind gives up unhandled events. That is the view's
@@ -71,13 +71,13 @@ func (rd *reader) beforeIfSkipped(a *command.Aside, p firn.Position) (firn.Posit
 	return a.Position - 1, err
 }
 
-func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position, checkPlan func(skips bool) error) error {
+func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 	return c.do(ctx, func(f *flight) error {
-		since, skips, err := c.sinceAfterRewind(to)
+		since, from, err := c.sinceAfterRewind(to)
 		if err != nil {
 			return err
 		}
-		if err := checkPlan(skips); err != nil {
+		if err := c.checkRewindPlan(ctx, from, to); err != nil {
 			return refusal{err}
 		}
 		f.step.Rewind, f.step.Through, f.step.Since = true, to, since
@@ -98,14 +98,14 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position, checkPlan 
 	})
 }
 
-// sinceAfterRewind returns [command.Settle.Since], and whether the rewind gives up unhandled events.
-func (c *Coordinator) sinceAfterRewind(to firn.Position) (since firn.Position, skips bool, _ error) {
+// sinceAfterRewind returns [command.Settle.Since], and [reader.skipsAfter].
+func (c *Coordinator) sinceAfterRewind(to firn.Position) (since, after firn.Position, err error) {
 	c.publish()
 	c.mu.Lock()
 	v := c.view
 	c.mu.Unlock()
-	if after, err := c.reader.skipsAfter(&v); to > after || err != nil {
-		return to + 1, true, err
+	if after, err = c.reader.skipsAfter(&v); to > after || err != nil {
+		return to + 1, after, err
 	}
-	return min(deliversSince(&c.progress), to+1), false, nil
+	return min(deliversSince(&c.progress), to+1), after, nil
 }

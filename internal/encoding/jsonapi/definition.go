@@ -82,8 +82,11 @@ type UnacceptedError struct {
 func (e *UnacceptedError) Error() string { return e.Err.Error() }
 func (e *UnacceptedError) Unwrap() error { return e.Err }
 
-// WithUnaccepted adds to the error of a problem what [Problem.Err] has no field for.
-func (p *Problem) WithUnaccepted(err error) error {
+// WithPlan adds to the error of a problem what [Problem.Err] has no field for.
+func (p *Problem) WithPlan(err error) error {
+	if p.Erasure != nil {
+		return &ErasureError{err, p.Erasure.Plan}
+	}
 	if p.Unaccepted == nil {
 		return err
 	}

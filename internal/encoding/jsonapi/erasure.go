@@ -1,9 +1,6 @@
 package jsonapi
 
-import (
-	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/planned"
-)
+import "github.com/firndb/firn"
 
 // Erasure is an erasure, and whether every node has cleaned its files.
 type Erasure struct {
@@ -25,12 +22,17 @@ type EraseRequest struct {
 
 // ErasureOf converts an erasure.
 func ErasureOf(e *firn.Erasure) Erasure {
-	shown := Erasure{Erasure: *e, Purged: e.Purged(), Incomplete: e.Incomplete()}
-	if e.Requested.IsZero() {
-		shown.Plan = planned.OfErasure(e)
-	}
-	return shown
+	return Erasure{Erasure: *e, Purged: e.Purged(), Incomplete: e.Incomplete()}
 }
+
+// ErasureError adds the plan to the error of a dry run, because the erasure can still be forced.
+type ErasureError struct {
+	Err  error
+	Plan string
+}
+
+func (e *ErasureError) Error() string { return e.Err.Error() }
+func (e *ErasureError) Unwrap() error { return e.Err }
 
 // ErasurePage answers GET /v1/erasures.
 type ErasurePage struct {

@@ -58,7 +58,7 @@ func (e *editor) address() string {
 	case e.IsNew():
 		return link("editor", params{"kind": e.Kind})
 	}
-	return link("editor", params{"kind": e.Kind, "name": e.Name, "expect": e.Expect})
+	return link("editor", params{"kind": e.Kind, "name": e.Name})
 }
 
 // Replacement names the newer version for the button that replaces it.

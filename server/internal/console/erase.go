@@ -49,6 +49,9 @@ func (e *eraseView) ask(v *visit) (page, error) {
 			e.Plan = &plan
 		} else if record := recordIn(err); record != nil {
 			e.Plan, e.Harmful = new(jsonapi.ErasureOf(record)), isAny(err, firn.ErrConflict)
+			if refusal, ok := errors.AsType[*jsonapi.ErasureError](err); ok {
+				e.Plan.Plan = refusal.Plan
+			}
 		}
 	} else if e.Done == nil && !v.viewer.NoEvents {
 		e.Example = v.exampleSubject()

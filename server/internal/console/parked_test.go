@@ -63,6 +63,7 @@ func testParked(u user) {
 	two.submit().has("Replayed 2 events")
 
 	u.parkNext("bill", 2)
+	all.submit("do", "replay").is(http.StatusConflict)
 	stale.submit().is(http.StatusConflict).has("nothing was done", "Drop 1 event")
 	all.submit().has("Dropped 2 events")
 	u.wantParked("bill", 2)

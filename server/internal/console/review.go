@@ -58,7 +58,7 @@ func (r *review) checkVersion() error {
 	if e.creates(r.Name) {
 		return firn.Errorf(firn.ErrConflict, "nothing was saved: there is a %s named %s already; choose another name, or replace it", e.Noun(), r.Name)
 	}
-	return firn.Errorf(firn.ErrConflict, "nothing was saved: somebody else has changed the %s %s", e.Noun(), r.Name)
+	return firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s has a newer version", e.Noun(), r.Name)
 }
 
 func (r *review) ask(v *visit) (page, error) {

@@ -137,7 +137,7 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	if err = problem.Err(); isAny(err, firn.ErrUnauthenticated) {
 		v.refusal.Store(new(err))
 	}
-	return result, problem.WithUnaccepted(err)
+	return result, problem.WithPlan(err)
 }
 
 // response keeps an answer of the API in memory.

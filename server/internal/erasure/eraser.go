@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -97,7 +98,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	if err == nil && t.tenant != nil {
 		err = t.tenant.plan(ctx, &e, &r)
 	}
-	if err == nil && t.subject != "" && !r.Force {
+	if err == nil && t.subject != "" && (!r.Force || r.DryRun || planned.IsGiven(ctx)) {
 		t.balances = t.newBalances()
 	}
 	if err != nil {
@@ -116,6 +117,9 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	} else if e.Repeated {
 		e.ID = earlier.ID
 		e.Accepted = e.Accepted || earlier.Accepted && slices.EqualFunc(earlier.Findings, e.Findings, firn.ErasureFinding.Equal)
+		if r.DryRun { // begin checks that of a real request, unless it is a retry
+			return e, checkPlan(ctx, &e)
+		}
 		return e, nil
 	}
 	if work, err := t.hasWork(ctx, &e, x.now()); err != nil {
@@ -143,18 +147,41 @@ func (x *Eraser) checkHarm(ctx context.Context, t *target, e *firn.Erasure, r *f
 			reasons = append(reasons, fmt.Sprintf("the subject is in the streams of several tenants, such as %q and %q, where it may be different people; unless it is one person, limit the erasure to one tenant's prefix", one, other))
 		}
 	}
+	var err error
 	if t.balances != nil {
-		err := t.checkBalances(ctx, x.now())
+		err = t.checkBalances(ctx, x.now())
+	}
+	if outdated := checkPlan(ctx, e, len(reasons) > 0, err != nil); outdated != nil {
+		return cmp.Or(ctx.Err(), outdated)
+	}
+	if err != nil && !r.Force {
 		if unbalanced, ok := errors.AsType[*firn.Error](err); ok && unbalanced.Kind == firn.ErrConflict {
 			if refusal := e.Refusal(r, reasons...); errors.Is(refusal, firn.ErrConflict) {
 				unbalanced.Message += ". For a further reason, " + refusal.Error()
 			}
 		}
-		if err != nil {
-			return err
-		}
+		return err
 	}
 	return e.Refusal(r, reasons...)
+}
+
+// checkPlan is [planned.Check]. harms says which of the reasons for force apply that the record lacks.
+func checkPlan(ctx context.Context, e *firn.Erasure, harms ...bool) error {
+	var effects []string
+	for _, t := range e.Types {
+		effects = append(effects, fmt.Sprintf("type %q %q", t.Type, t.Fields))
+	}
+	for _, f := range e.Findings {
+		if f.Kind != firn.FindingDelivered {
+			effects = append(effects, fmt.Sprintf("finding %v %q %q", f.Kind, f.Type, f.Path))
+		}
+	}
+	for _, g := range e.Unhandled {
+		effects = append(effects, "group "+g.Group)
+	}
+	slices.Sort(effects)
+	return planned.Check(ctx, "the erasure's effect has changed",
+		e.Target(), e.Repeated, e.Schedules > 0, e.SharedEvents > 0, len(e.NeedsForce) > 0, harms, slices.Compact(effects))
 }
 
 // Erase makes an erasure, and returns its id. repeated says that it was made before: under the same
@@ -184,9 +211,9 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest, gr
 		return known.ID, true, err
 	}
 	e, err := s.Plan(ctx, r, groups...)
-	isRetry := hasFailed && e.Repeated && slices.EqualFunc(known.Findings, e.Findings, firn.ErasureFinding.Equal)
-	if err == nil && !isRetry {
-		err = planned.Check(ctx, planned.OfErasure(&e), "the erasure's effect has changed")
+	isRetry := hasFailed && slices.EqualFunc(known.Findings, e.Findings, firn.ErasureFinding.Equal)
+	if err == nil && e.Repeated && !isRetry {
+		err = checkPlan(ctx, &e)
 	}
 	if err == nil && e.Repeated {
 		err = s.repeat(ctx, actor, &e, &r)

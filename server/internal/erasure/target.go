@@ -44,7 +44,7 @@ type target struct {
 
 	found        bool      // an event belongs to the target
 	reach        *reach    // nil outside a plan
-	balances     *balances // nil outside the plan for a subject that is not forced
+	balances     *balances // nil outside the plan for a subject, and if nobody asks what force would accept
 	decoder      record.Decoder
 	unruled      []firn.ErasureType
 	unattributed []string

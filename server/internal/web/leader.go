@@ -112,7 +112,7 @@ func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
 	if err := json.NewDecoder(in.Body).Decode(&p); err != nil {
 		return false, err
 	}
-	return true, p.WithUnaccepted(&refusal{p.Err(), in.StatusCode})
+	return true, p.WithPlan(&refusal{p.Err(), in.StatusCode})
 }
 
 // flushing sends each write to the client at once.

@@ -36,6 +36,9 @@ func problem(err error, status int) []byte {
 	}
 	if e.Erasure != nil {
 		p.Erasure = new(jsonapi.ErasureOf(e.Erasure))
+		if refusal, ok := errors.AsType[*jsonapi.ErasureError](err); ok {
+			p.Erasure.Plan = refusal.Plan
+		}
 	}
 	if refusal, ok := errors.AsType[*refusalWithHistory](err); ok {
 		p.History = refusal.history

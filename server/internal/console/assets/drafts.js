@@ -1,29 +1,38 @@
 // Keeps what is typed into a page for as long as the tab lives, and puts it back after Back, a reload
-// or a sign-in. A link to the same address gives a fresh form.
+// or a sign-in. Each entry of the browser's history has its own draft, so a link gives a fresh form.
 
 import { all, around } from "./dom.js";
 
 const prefix = "firn-draft ";
 const [main] = all("main");
-const keyOfPage = () => `${prefix}${main.dataset.actor} ${location.pathname}${location.search}`;
 
-/**
- * A form marked data-draft also keeps its hidden fields, such as the version that a text is based
- * on. Nothing that confirms a change is kept.
- */
+/** @param {string} name of a history entry, or an address */
+const keyOf = (name) => `${prefix}${main.dataset.actor} ${name}`;
+
+/** @type {Set<EventTarget | null>} */
+const edited = new Set();
+
+/** The name of the history entry whose text the fields have. */
+let entry = "";
+
+/** Nothing that confirms a change is kept. */
 function fields() {
-  const visible =
-    "main form:not([data-typing]) :is(textarea, select, input:not([type], [data-no-draft]))";
-  const hidden = "[data-draft] [type=hidden]:not([name=plan], [name=replace], [name=shown-to])";
-  return /** @type {HTMLInputElement[]} */ (all(`${visible}, ${hidden}`));
+  const visible = "main form:not([data-typing]) :is(textarea, select, input:not([type]))";
+  const hidden = "[data-draft] [type=hidden]";
+  const confirming = "[data-no-draft], [name=plan], [name=replace], [name=shown-to]";
+  return /** @type {HTMLInputElement[]} */ (all(`:is(${visible}, ${hidden}):not(${confirming})`));
 }
 
-const typed = () =>
-  JSON.stringify(Object.fromEntries(fields().map((one) => [one.id || one.name, one.value])));
+/** A form marked data-draft is kept as a whole, with the version that its text is based on. */
+function typed() {
+  const kept = fields().filter((field) => edited.has(field) || field.closest("[data-draft]"));
+  return JSON.stringify(Object.fromEntries(kept.map((one) => [one.id || one.name, one.value])));
+}
 
 function save() {
   try {
-    sessionStorage.setItem(key, typed());
+    sessionStorage.setItem(keyOf(entry), typed());
+    sessionStorage.setItem(keyOf(location.href), entry); // a sign-in loses the entry's name
   } catch {
     addEventListener("beforeunload", (event) => event.preventDefault()); // storage is full
   }
@@ -31,12 +40,13 @@ function save() {
 
 function restore() {
   /** @type {Record<string, string>} */
-  const draft = JSON.parse(sessionStorage.getItem(key) ?? "{}");
+  const draft = JSON.parse(sessionStorage.getItem(keyOf(entry)) ?? "{}");
   for (const field of fields()) {
     const value = draft[field.id || field.name] ?? field.value;
     const isInAddress = value === new URLSearchParams(location.search).get(field.name);
     if (value === field.value || isInAddress) continue;
     field.value = value;
+    edited.add(field);
     field.dispatchEvent(new Event("change"));
     if (field.type !== "hidden") offerDiscard();
   }
@@ -49,51 +59,47 @@ function offerDiscard() {
   button.className = "small";
   button.textContent = "Discard it";
   button.addEventListener("click", () => {
-    sessionStorage.removeItem(key);
+    sessionStorage.removeItem(keyOf(entry));
     location.reload();
   });
   notice.append("This page has what you had typed. ", button);
   all("#stale")[0]?.after(notice);
 }
 
-function hasReturned() {
-  const [load] = performance.getEntriesByType("navigation");
-  const isLink = load instanceof PerformanceNavigationTiming && load.type === "navigate";
-  return !isLink || /\/(sign-in|callback)(\?|$)/.test(document.referrer);
+/** Takes the draft along to a new entry, unless its address has brought another text. */
+function followHistory() {
+  if (history.state?.draft === entry) return;
+  const left = keyOf(entry);
+  entry = history.state?.draft ?? String(Math.random());
+  if (history.state) return restore();
+  history.replaceState({ draft: entry }, "");
+  if (sessionStorage.getItem(left) !== typed()) return;
+  sessionStorage.removeItem(left);
+  save();
 }
 
 const address = all("#address")[0]?.getAttribute("href");
-if (address) history.replaceState(null, "", address);
-let key = keyOfPage();
+const hasSignedIn = /\/(sign-in|callback)(\?|$)/.test(document.referrer);
+const interrupted = hasSignedIn ? sessionStorage.getItem(keyOf(location.href)) : null;
+entry = history.state?.draft ?? interrupted ?? String(Math.random());
+// To replace the entry of a form that was sent would keep a reload from sending it again.
+if (address || fields().length > 0) history.replaceState({ draft: entry }, "", address);
 if (address && all("[data-draft]").length > 0) save();
-else if (hasReturned()) restore();
+else restore();
+
+document.addEventListener("updated", followHistory);
 
 // The editor's events do not bubble.
 addEventListener(
   "input",
   (event) => {
-    if (key === keyOfPage() && fields().some((field) => field === event.target)) save();
+    if (!fields().some((field) => field === event.target)) return;
+    edited.add(event.target);
+    if (!history.state) followHistory();
+    if (history.state.draft === entry) save();
   },
   { capture: true },
 );
-
-// The draft follows a page that changes its own address, unless the new address brings another text.
-let hasPopped = false;
-addEventListener("popstate", () => {
-  hasPopped = true;
-});
-document.addEventListener("updated", () => {
-  const left = key;
-  key = keyOfPage();
-  if (key === left) return;
-  if (hasPopped) {
-    restore();
-  } else if (sessionStorage.getItem(left) === typed()) {
-    sessionStorage.removeItem(left);
-    save();
-  }
-  hasPopped = false;
-});
 
 document.addEventListener("submit", (event) => {
   if (!around(event, "form.viewer")) return;

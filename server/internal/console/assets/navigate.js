@@ -46,7 +46,11 @@ export async function go(url, record) {
   if (signal.aborted) return;
   main.ariaBusy = null;
   if (!page) return;
-  history[record](null, "", page.querySelector("#address")?.getAttribute("href") ?? url);
+  history[record](
+    record === "replaceState" ? history.state : null,
+    "",
+    page.querySelector("#address")?.getAttribute("href") ?? url,
+  );
   shownQuery = location.search;
   showRegions(page);
   setText("#status", all("[data-announce]")[0]?.dataset.announce ?? "");

@@ -1,7 +1,7 @@
 // Asks the node once a second whether it still answers, and whether the store has changed.
 // A page itself has no time limit, because a long poll or a slow query is no failure.
 
-import { all } from "./dom.js";
+import { all, around } from "./dom.js";
 import { catchUp } from "./poll.js";
 
 const pauseMillis = 1000;
@@ -36,5 +36,12 @@ async function beat() {
   }
   setTimeout(beat, pauseMillis);
 }
+
+// The link alone would give a fresh page, without what was typed.
+readAt?.addEventListener("click", (event) => {
+  if (!around(event, "a")) return;
+  event.preventDefault();
+  location.reload();
+});
 
 if (readAt) setTimeout(beat, pauseMillis);

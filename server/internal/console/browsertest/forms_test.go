@@ -98,6 +98,23 @@ func testBackAndReload(b tab) {
 	b.activate("#discard")
 	b.hasText(tally + "# unseen")
 
+	b.until(`!document.querySelector("#conflict")`)
+
+	b.open("editor?kind=views")
+	b.rewrite("# first")
+	b.open("definitions")
+	b.activate("#new-view")
+	b.rewrite("# second")
+	b.replacePage("history.go(-2)")
+	b.hasText("# first")
+
+	shell(b.T, "firn schedule create daily --cron '0 9 * * *' --time-zone UTC --due 2097-03-29 --stream day-1 --type Began --data {}")
+	b.open("schedule?key=daily")
+	b.press("#until", "2099-01-01")
+	shell(b.T, "firn schedule create daily --cron '0 10 * * *' --time-zone UTC --stream day-1 --type Began --data {}")
+	b.replacePage("location.reload()")
+	b.until(`document.querySelector("#until").value == "2099-01-01" && document.querySelector("#cron").value == "0 10 * * *"`)
+
 	b.openQuery("SELECT 1", "")
 	b.ask("SELECT 2")
 	b.rewrite("SELECT 'unsent'")

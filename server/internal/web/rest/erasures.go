@@ -23,12 +23,19 @@ func erase(ctx context.Context, c *Call, r *jsonapi.EraseRequest) (*jsonapi.Eras
 		return nil, err
 	}
 	r.ID = cmp.Or(r.ID, c.changeID())
-	ctx, _ = planned.With(ctx, r.Plan)
+	ctx, plan := planned.With(ctx, r.Plan)
 	e, err := c.Guard.Erase(ctx, r.EraseRequest, func(_, _ uint64) {})
 	if err != nil && ctx.Err() != nil && !r.DryRun {
 		return nil, c.Unknown()
 	}
-	return new(jsonapi.ErasureOf(&e)), err
+	shown := jsonapi.ErasureOf(&e)
+	if r.DryRun {
+		shown.Plan = plan.Found()
+		if err != nil {
+			return nil, &jsonapi.ErasureError{Err: err, Plan: shown.Plan}
+		}
+	}
+	return &shown, err
 }
 
 // List erasures, oldest first.

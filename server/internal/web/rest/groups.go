@@ -218,7 +218,7 @@ func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*jsona
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
 	shown := jsonapi.Rewound{Rewound: done}
 	if r.DryRun {
-		shown.Plan = plan.Found()
+		shown.Plan = plan.FoundWith(uint64(done.From))
 	}
 	return &shown, err
 }

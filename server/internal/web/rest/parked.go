@@ -46,11 +46,11 @@ func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*json
 }
 
 func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (*jsonapi.Unparked, error) {
-	ctx, plan := planned.With(ctx, s.Plan)
 	which := firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All, Position: s.Position}
+	ctx, plan := planned.With(ctx, s.Plan, c.Route.Pattern, which)
 	if s.DryRun {
 		n, last, err := c.countParked(ctx, c.name(), which)
-		return &jsonapi.Unparked{Count: n, Plan: planned.Until(plan.Found(), last)}, err
+		return &jsonapi.Unparked{Count: n, Plan: plan.FoundWith(uint64(max(0, last.UnixMicro())))}, err
 	}
 	n, err := do(ctx, c.name(), which)
 	return &jsonapi.Unparked{Count: n}, err

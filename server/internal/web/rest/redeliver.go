@@ -27,7 +27,7 @@ func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ *js
 	if which.To, err = times.ParsePoint("to", r.To, oneStream, c.Guard.Now()); err != nil {
 		return nil, err
 	}
-	ctx, plan := planned.With(ctx, r.Plan)
+	ctx, plan := planned.With(ctx, r.Plan, r.IDs, r.Streams, r.Types, r.From, r.To, r.Where)
 	done, err := c.Guard.Redeliver(ctx, c.name(), which)
 	shown := jsonapi.RedeliveredOf(&done)
 	if r.DryRun {
