@@ -69,6 +69,28 @@ func testLiveData(u user) {
 	second.poll().has(`{"n":1050}`, `{"n":1001}`, "1 more event arrived").lacks(`{"n":1000}`).follow("Older events").has(`{"n":1000}`, `{"n":1}`)
 }
 
+func testLiveSearchesAgain(u user) {
+	u.write("spool-1", `{"kept":1}`)
+	u.write("spool-2", numbered(51, `{"n":%d}`)...)
+	full := u.get("live?stream=spool-").lacks("kept")
+	u.must(u.db.Change(u.Context(), "spool-2", firn.Any, firn.Delete{}))
+	u.write("spool-3", "{}")
+	full.poll().has("kept", "spool-3").lacks("spool-2")
+
+	none := u.get("live?stream=spool-&type=Renamed").has("Waiting for events")
+	u.define(firn.UpcasterDefinition, "spool", `{upcaster: spool, category: spool, steps: [{type: Noted, from: 1, to: 1, renameType: Renamed}]}`)
+	u.write("spool-3", "{}")
+	none.poll().has("kept")
+
+	u.write("spool-4", `{"unseen":1}`)
+	neighbour := u.addUser("spooler", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightRead, Prefix: "spool-1"}}})
+	u.get(neighbour.get("live?data=unseen").lacks("spool-4").attribute(`id="pause"[^>]* href="([^"]*)"`)).has("paused", "spool-4")
+
+	one := u.get("live?only=spool-1").has("kept")
+	u.must(u.db.Erase(u.Context(), firn.EraseRequest{Stream: "spool-1"}))
+	one.poll().is(http.StatusOK).has("tombstoned or erased").lacks("kept")
+}
+
 func testRetries(u user) {
 	for attempts, want := range map[uint32]string{
 		1: "None. An event that fails is parked at once.",

@@ -1,7 +1,9 @@
 package console
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -30,7 +32,7 @@ type liveView struct {
 // liveSearch is what one update passes on to the next in the address, so that no event is searched twice.
 // It has no data: an event may be erased or deleted in between.
 type liveSearch struct {
-	History           firn.ID
+	Basis             string          // see [liveView.basis]
 	Through, Older    firn.Position   // the events after Older were searched, up to Through
 	Matches           []firn.Position // newest first
 	Checked, Failures int
@@ -51,6 +53,9 @@ func showLive(v *visit) (answer, error) {
 	l.Data = strings.TrimSpace(v.param("data"))
 	p := page{template: "live", data: l, Title: "Live", Section: "live"}
 	l.Problem = ignore(l.read(v), firn.ErrBeforeStore, firn.ErrNotFound, firn.ErrDeleted)
+	if isAny(l.Problem, firn.ErrTombstoned) {
+		l.Problem = firn.Errorf(firn.ErrInvalid, "the stream %q was tombstoned or erased, so it has no events", l.Only)
+	}
 	if l.Until == "" && l.Problem == nil {
 		p.Poll = l.Continued("await", l.Search.Through+1)
 	}
@@ -91,11 +96,11 @@ func (l *liveView) read(v *visit) error {
 	if err != nil || head.Position == 0 {
 		return err
 	}
-	s := &l.Search
-	if l.Resumed = json.Unmarshal([]byte(v.param("search")), s) == nil && s.History == head.History && s.Through <= head.Position; l.Resumed {
+	s, basis := &l.Search, l.basis(v, head.History)
+	if l.Resumed = json.Unmarshal([]byte(v.param("search")), s) == nil && s.Basis == basis && s.Through <= head.Position; l.Resumed {
 		return l.readOn(v, selection, head.Position)
 	}
-	*s = liveSearch{History: head.History, Through: head.Position}
+	*s = liveSearch{Basis: basis, Through: head.Position}
 	s.Older, err = l.check(v, selection, params{"from": firn.PositionPoint(head.Position), "backwards": true}, eventsPerPage)
 	for _, e := range arrived.Events {
 		if e.Position <= s.Older {
@@ -103,6 +108,16 @@ func (l *liveView) read(v *visit) error {
 		}
 	}
 	return err
+}
+
+// basis is a hash of all that decides which events match. With another one, a search starts again.
+func (l *liveView) basis(v *visit, history firn.ID) string {
+	upcasters, _ := getOptional[jsonapi.DefinitionList](v, "/v1/definitions/upcasters", local) // none for some viewers
+	text := fmt.Sprint(history, v.viewer.Admin, v.viewer.rules, l.With("until", ""))
+	for _, d := range upcasters.Definitions {
+		text += fmt.Sprint(" ", d.Name, " ", d.Version)
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text)))
 }
 
 // readOn searches the events that are new, and reads the earlier matches again.
@@ -143,7 +158,15 @@ func (l *liveView) readOn(v *visit, selection params, head firn.Position) error 
 			s.Matches, l.Events = append(s.Matches, p), append(l.Events, found.Events[0])
 		}
 	}
-	return nil
+	if len(s.Matches) >= len(earlier) || s.Older == 0 {
+		return nil
+	}
+	older := *l // older matches take the place of those that are gone
+	older.Resumed = false
+	unread, err := older.check(v, selection, params{"from": firn.PositionPoint(s.Older), "backwards": true}, eventsPerPage)
+	l.Search, l.Events = older.Search, older.Events
+	s.Older = unread
+	return err
 }
 
 // check applies the filter to a range of events, until it has enough matches or has done enough for one

@@ -30,7 +30,7 @@ func TestConsole(t *testing.T) {
 	for name, test := range map[string]func(user){
 		"state": testState, "timeline": testTimeline, "notes": testNotesAreShownOnce, "long stream": testLongStream, "large state": testLargeState, "lives": testLives, "folds": testFolds,
 		"event": testEvent, "odd names": testOddNames, "search": testSearch, "streams": testStreams, "live": testLive,
-		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "retries": testRetries,
+		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "live again": testLiveSearchesAgain, "retries": testRetries,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,
 		"append": testAppend, "editor": testEditor, "trials": testTrials, "plan": testPlan, "fold offer": testFoldOffer,
 		"sorting": testSorting, "download": testDownload, "chart": testChart, "functions": testFunctions,

@@ -19,10 +19,10 @@ type rowLinks struct {
 }
 
 func (v *visit) rowLinks(r *jsonapi.SQLResult, s *sqlPage) *rowLinks {
-	query := strings.ToLower(s.Query)
+	query := strings.ToLower(strings.Join(strings.Fields(s.Query), " "))
 	l := &rowLinks{columns: r.Columns, viewer: &v.viewer, plain: map[string]bool{
 		"position": strings.Contains(query, "schedules"), // it is that of a system event
-		"_key":     len(r.Views) == 0,
+		"_key":     len(r.Views) == 0 || strings.Contains(query, " as _key"),
 	}}
 	if !s.Point.IsZero() {
 		l.at = firn.PositionPoint(r.Position).String()
@@ -42,6 +42,7 @@ func (v *visit) rowLinks(r *jsonapi.SQLResult, s *sqlPage) *rowLinks {
 			l.plain[own.Name] = true
 		}
 	}
+	l.plain["stream"] = l.plain["stream"] || l.plain["_key"] && strings.Contains(query, "_key as stream")
 	return l
 }
 

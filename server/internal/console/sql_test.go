@@ -72,6 +72,8 @@ func testSQL(u user) {
 		}
 	}
 
+	renamed := u.get(sqlPage("SELECT 'loan-9' AS _key FROM loans")).has("loan-9")
+	renamed.check(!strings.Contains(renamed.html, "stream?name=loan-9"), "no link")
 	past := u.get(sqlPage("SELECT _key, sum FROM loans", "&at=", firn.PositionPoint(first).String())).has("1 row", "loan-1 100.10")
 	past.follow("loan-1").has("As of revision 0")
 	past.follow("Back to now").has("loan-1 200.20")

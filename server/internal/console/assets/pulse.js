@@ -27,7 +27,11 @@ async function check() {
 async function beat() {
   try {
     if (!document.hidden) {
-      await check();
+      // Long polls of several windows can take all of the browser's connections to the node.
+      await check().catch(() => {
+        catchUp();
+        return check();
+      });
       if (!silent.hidden) catchUp();
       silent.hidden = true;
     }
