@@ -69,13 +69,22 @@ func leaves(state []byte, within string) (fields []jsonapi.BlamedField, err erro
 // The path of an addition or a replacement is valid in the patched state.
 func markFields(is []jsonapi.BlamedField, patch []jsonapi.PatchOperation) (fields []field) {
 	var removed []field
+	lists := map[string]bool{}
+	for _, f := range is {
+		lists[f.Path] = string(f.Value) == "[]"
+		for i := range f.Path {
+			if strings.HasPrefix(f.Path[i:]+"/", "/0/") {
+				lists[f.Path[:i]] = true
+			}
+		}
+	}
 	written := make(map[string]*jsonapi.PatchOperation, len(patch))
 	for i, op := range patch {
 		if op.Value != nil {
 			written[op.Path] = &patch[i]
 		}
 		if op.Value == nil || op.Was != nil && hasFields(op.Value) {
-			removed = append(removed, field{BlamedField: jsonapi.BlamedField{Path: op.Path}, Change: "removed", Was: op.Was})
+			removed = append(removed, field{BlamedField: jsonapi.BlamedField{Path: removedPath(&op, lists)}, Change: "removed", Was: op.Was})
 		}
 	}
 	for _, f := range is {
@@ -91,6 +100,15 @@ func markFields(is []jsonapi.BlamedField, patch []jsonapi.PatchOperation) (field
 		fields = append(fields, row)
 	}
 	return append(fields, removed...)
+}
+
+// removedPath leaves out the index of a list's item. A patch counts it after its earlier operations,
+// so it is that of neither state.
+func removedPath(op *jsonapi.PatchOperation, lists map[string]bool) string {
+	if parent, _, _ := strings.CutLast(op.Path, "/"); op.Value == nil && lists[parent] {
+		return parent + "/…"
+	}
+	return op.Path
 }
 
 // hasFields takes compact JSON.

@@ -40,6 +40,8 @@ func testState(u user) {
 
 func testStateDiff(u user) {
 	u.write("morph-1", `{"a":1,"l":[{"x":1},{"x":2}]}`, `{"a":{"b":2},"l":[{"x":0,"y":0},{"x":1},{"x":2}]}`, `{"a":3}`)
+	u.write("shrink-1", `{"l":[1,2,3],"by":{"7":1,"8":2}}`, `{"l":[1],"by":{"7":null,"8":2}}`)
+	u.get("stream?name=shrink-1").has("l/… (removed) 2", "l/… (removed) 3", "by/7 (removed) 1")
 	u.get("stream?name=morph-1&at=1").has("2 changes", "a/b (added) 2", "a (removed) 1", "l/0/x (added) 0", "l/0/y (added) 0", "l/1/x 1")
 	u.get("stream?name=morph-1&at=1&path=l/0/y").has("1 change", "l/0/y (added) 0").lacks("(removed)")
 	u.get("stream?name=morph-1").has("1 change", `a (changed) {"b":2} → 3`)
