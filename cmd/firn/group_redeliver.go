@@ -14,7 +14,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
@@ -107,7 +106,7 @@ func runRedeliver(s *session, group string, which firn.Redelivery, o *redeliverO
 		}
 		s.notePausedGroup(group)
 	}
-	fields := append([]output.Field{output.Text("group", group)}, output.Fields(jsonapi.RedeliveredOf(&counts))...)
+	fields := append([]output.Field{output.Text("group", group), output.Number("count", counts.Count())}, output.Fields(counts)...)
 	return s.print.Object(append(fields, output.Bool("dry_run", o.dryRun))...)
 }
 
