@@ -19,7 +19,7 @@ func testErase(b tab) {
 	b.press("#name", "guest:2"+kb.Enter)
 	b.sees("#plan", "no rule fits")
 	b.press("#confirm", "guest:3"+kb.Enter)
-	b.sees("main > [role=alert]:not([hidden])", "nothing was erased")
+	b.sees("main > [role=alert]:not([hidden])", `you typed "guest:3"`) // the dry run's alert also says that nothing was erased
 	b.press("#confirm", "guest:2"+kb.Enter)
 	b.sees("#erasures tbody tr", "not yet")
 	b.sees("#erasures tbody tr", "incomplete")

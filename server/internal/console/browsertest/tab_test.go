@@ -94,26 +94,9 @@ func (b tab) text(selector string) string {
 // press sends keys to an element. The tests use the keyboard for all but dragging.
 func (b tab) press(selector, keys string) {
 	b.Helper()
-	text := keys[:len(keys)-len(strings.TrimLeftFunc(keys, isCharacter))]
-	for attempt := 1; ; attempt++ {
-		b.until(`(e => (e.focus(), e == document.activeElement))(document.querySelector(%q))`, selector)
-		if strings.TrimSpace(text) == "" {
-			text = ""
-			break
-		}
-		// On a busy machine, a page that has just loaded can lose its focus, and then gets none of the keys.
-		run(b, chromedp.KeyEvent(text))
-		found := eval[[]string](b, `(e => [e.value, e.defaultValue ?? ""])(document.querySelector(%q))`, selector)
-		if found[0] != found[1] || attempt == 3 {
-			break
-		}
-		b.Logf("%s got none of the keys %q", selector, text)
-	}
-	run(b, chromedp.KeyEvent(keys[len(text):]))
+	b.until(`(e => (e.focus(), e == document.activeElement))(document.querySelector(%q))`, selector)
+	run(b, chromedp.KeyEvent(keys))
 }
-
-// isCharacter is false for the runes that package kb uses for other keys.
-func isCharacter(r rune) bool { return r >= ' ' && r <= '~' }
 
 func (b tab) activate(selector string) {
 	b.Helper()
