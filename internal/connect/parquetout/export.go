@@ -190,7 +190,7 @@ func (x *Export) fill(ctx context.Context, st *state, seg *segment, head firn.Ma
 	events := x.Read(ctx, q)
 	endsBeforeFirstRun := !q.Bound.IsZero() && !head.Time.After(st.Began) // only a read shows what was visible then
 	if !x.OnlyReads && !endsBeforeFirstRun {
-		// Without a beginning, a subscription from a time would start anew. Position 1 hides nothing.
+		// Without a beginning, a subscription from a time would count as a first start. Position 1 hides nothing.
 		q.Began = cmp.Or(st.Beginning, firn.Beginning{Position: 1, Time: head.Time})
 		if q.Bound.IsZero() {
 			head.At = max(head.At, through)

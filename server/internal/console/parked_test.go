@@ -9,27 +9,26 @@ import (
 	"github.com/firndb/firn"
 )
 
-// park creates a group on the category of its name, with n parked events, and returns their ids.
-func (u user) park(group string, n int) (ids []string) {
+// park creates a group on the category of its name, with n parked events.
+func (u user) park(group string, n int) {
 	for _, stream := range numbered(n, group+"-%d") {
 		u.write(stream, "{}")
 	}
 	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: group, Category: group}))
-	return u.parkNext(group, n)
+	u.parkNext(group, n)
 }
 
-func (u user) parkNext(group string, n int) (ids []string) {
+func (u user) parkNext(group string, n int) {
 	consumer, err := u.db.Consume(u.Context(), group, 0)
 	u.must(nil, err)
 	defer consumer.Close()
 	for d, err := range consumer.Deliveries(u.Context()) {
 		u.must(nil, err)
 		u.must(nil, consumer.Settle(u.Context(), firn.Settlement{Token: d.Token, Outcome: firn.Park, Reason: "<b>declined</b>"}))
-		if ids = append(ids, d.Event.ID.String()); len(ids) == n {
+		if n--; n == 0 {
 			break
 		}
 	}
-	return ids
 }
 
 func (u user) wantParked(group string, want uint64) {

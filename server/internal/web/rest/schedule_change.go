@@ -124,7 +124,7 @@ func previewSchedule(ctx context.Context, c *Call, r *jsonapi.EditScheduleReques
 	return &jsonapi.SchedulePreview{Schedule: c.plannedSchedule(&f.ScheduleInfo, f.AtOnce), AtOnce: f.AtOnce, Warning: f.Warning}, nil
 }
 
-// scheduleOp returns the operation that a request stands for, and its plan.
+// scheduleOp returns the operation that a request asks for, and its plan.
 func (c *Call) scheduleOp(ctx context.Context, action string, r *jsonapi.EditScheduleRequest) (*firn.ScheduleOp, string, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
 	if action == "retry" {
